@@ -32,10 +32,10 @@ func (t *Table[R]) servePeers() {
 		}
 		return page, nil
 	})
-	if t.src.Revocations.kind == "" {
+	if t.src.RevokedKind == "" {
 		return
 	}
-	rpc.Handle(t.cfg.Nodes, t.src.Revocations.kind,
+	rpc.Handle(t.cfg.Nodes, t.src.RevokedKind,
 		func(_ context.Context, _ node.Process, r json.RawMessage) (struct{}, error) {
 			return struct{}{}, t.revoke(string(r))
 		})

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"sync/atomic"
 
 	"hubbub/internal/storage"
 )
@@ -25,30 +24,6 @@ type Revocation[R Row] interface {
 	Save(ctx context.Context, q storage.Querier) error
 }
 
-// Revocations describes how a table's revocations travel between nodes.
-type Revocations[R Row] struct {
-	kind   string
-	decode func(text string) (Revocation[R], error)
-}
-
-// Revocable declares that a table has revocations of the type V, which are sent as RPCs of a kind.
-func Revocable[R Row, V Revocation[R]](kind string) Revocations[R] {
-	return Revocations[R]{kind, func(text string) (Revocation[R], error) {
-		var v V
-		err := json.Unmarshal([]byte(text), &v)
-		return v, err
-	}}
-}
-
-// revocation stays in force until a load that began after it was saved.
-type revocation[R Row] struct {
-	Revocation[R]
-
-	saved atomic.Uint64 // a read number, or 0
-}
-
-func (r *revocation[R]) isUnsaved() bool { return r.saved.Load() == 0 }
-
 // Revoke applies a revocation on all reachable nodes, for a change that Commit has failed to store. It is saved when
 // the database returns, and lost if all nodes stop before that.
 func (t *Table[R]) Revoke(ctx context.Context, r Revocation[R]) error {
@@ -57,14 +32,14 @@ func (t *Table[R]) Revoke(ctx context.Context, r Revocation[R]) error {
 		err = t.revoke(string(text))
 	}
 	if err == nil {
-		t.broadcast(ctx, t.src.Revocations.kind, r.Key(), r)
+		t.broadcast(ctx, t.src.RevokedKind, r.Key(), r)
 	}
 	return err
 }
 
 func (t *Table[R]) revoke(text string) error {
-	r, err := t.src.Revocations.decode(text)
-	if err != nil {
+	r := t.src.NewRevocation()
+	if err := json.Unmarshal([]byte(text), r); err != nil {
 		return fmt.Errorf("decode a revocation: %w", err)
 	}
 	t.applying.Lock()
@@ -73,7 +48,7 @@ func (t *Table[R]) revoke(text string) error {
 		return fmt.Errorf("%w, and %d revocations already wait for it", storage.ErrUnavailable, maxRevocations)
 	}
 	t.mu.Lock()
-	t.revoked[text] = &revocation[R]{Revocation: r}
+	t.revoked[text] = r
 	t.mu.Unlock()
 	if row, found := t.rows[r.Key()]; found {
 		t.set(map[string]*R{r.Key(): r.Restrict(row)}, false)
@@ -82,26 +57,28 @@ func (t *Table[R]) revoke(text string) error {
 	return nil
 }
 
-// Unsaved returns the row key of each revocation that waits for the database.
-func (t *Table[R]) Unsaved() (keys []string) {
-	for _, r := range t.unsaved() {
-		keys = append(keys, r.Key())
-	}
-	return keys
-}
-
-func (t *Table[R]) unsaved() []*revocation[R] {
+// Unsaved returns the revocations that wait for the database.
+func (t *Table[R]) Unsaved() []Revocation[R] {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
-	return slices.DeleteFunc(slices.Collect(maps.Values(t.revoked)), func(r *revocation[R]) bool { return !r.isUnsaved() })
+	return slices.Collect(maps.Values(t.revoked))
 }
 
+// saveRevocations must not overlap a load, whose earlier read would undo them.
 func (t *Table[R]) saveRevocations(ctx context.Context) error {
-	for _, r := range t.unsaved() {
+	t.mu.RLock()
+	all := maps.Clone(t.revoked)
+	t.mu.RUnlock()
+	for text, r := range all {
 		if err := t.src.DB.Write(ctx, func(q storage.Querier) error { return r.Save(ctx, q) }); err != nil {
 			return err
 		}
-		r.saved.Store(t.reads.Add(1))
+		t.applying.Lock()
+		t.mu.Lock()
+		delete(t.revoked, text)
+		t.readAt[r.Key()] = t.reads.Add(1)
+		t.mu.Unlock()
+		t.applying.Unlock()
 	}
 	return nil
 }

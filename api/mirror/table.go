@@ -36,8 +36,9 @@ type Source[R Row] struct {
 	Changed func([]Change[R])
 	// PageSize rows must fit rpc.MaxBody. The default is 1,000.
 	PageSize int
-	// Revocations, the result of [Revocable], is needed for [Table.Revoke].
-	Revocations Revocations[R]
+	// [Table.Revoke] needs the RPC kind that carries a revocation, and a pointer to decode it into.
+	RevokedKind   string
+	NewRevocation func() Revocation[R]
 }
 
 // Table is a mirrored set of rows. Reads of the database are numbered as they begin, and a result never replaces that
@@ -50,18 +51,18 @@ type Table[R Row] struct {
 
 	applying sync.Mutex        // held while the table changes and Source.Changed runs
 	lastLoad uint64            // the number of the last Load
-	readAt   map[string]uint64 // by key, the partial reads since then
+	readAt   map[string]uint64 // by key, the partial reads and saved revocations since then
 
 	mu      sync.RWMutex // taken after applying; writers hold both
 	rows    map[string]R
 	loaded  bool
-	revoked map[string]*revocation[R] // by JSON
+	revoked map[string]Revocation[R] // by JSON
 }
 
 // NewTable returns a Table that has yet to be started. It registers RPC handlers.
 func NewTable[R Row](cfg Config, src Source[R]) *Table[R] {
 	t := &Table[R]{
-		src: src, readAt: make(map[string]uint64), rows: make(map[string]R), revoked: make(map[string]*revocation[R]),
+		src: src, readAt: make(map[string]uint64), rows: make(map[string]R), revoked: make(map[string]Revocation[R]),
 	}
 	t.Mirror = New(cfg, t)
 	t.servePeers()
@@ -85,8 +86,10 @@ func (t *Table[R]) Loaded() bool {
 
 // Commit runs f in a transaction, after the unsaved revocations, and publishes the change.
 func (t *Table[R]) Commit(ctx context.Context, f func(storage.Querier) error) error {
-	if err := t.saveRevocations(ctx); err != nil {
-		return err
+	if len(t.Unsaved()) > 0 {
+		if err := t.exclusively(ctx, t.saveRevocations); err != nil {
+			return err
+		}
 	}
 	if err := t.src.DB.Write(ctx, f); err != nil {
 		return err
@@ -94,7 +97,7 @@ func (t *Table[R]) Commit(ctx context.Context, f func(storage.Querier) error) er
 	return t.Publish(ctx)
 }
 
-// BeginRead is for a feature that reads single rows itself. Call it before the query, and apply with the result.
+// BeginRead is for reading single rows of a table without change numbers. Call it before the query, and apply after.
 func (t *Table[R]) BeginRead() (apply func(Batch[R])) {
 	read := t.reads.Add(1)
 	return func(b Batch[R]) { t.apply(b, read, someRows) }
@@ -151,7 +154,8 @@ func (t *Table[R]) apply(b Batch[R], read uint64, covers extent) {
 		}
 	}
 	if covers != someRows {
-		t.forgetBefore(read)
+		t.lastLoad = read
+		maps.DeleteFunc(t.readAt, func(_ string, at uint64) bool { return at < read })
 	}
 	for _, r := range t.revoked {
 		if row := next[r.Key()]; row != nil {
@@ -159,15 +163,6 @@ func (t *Table[R]) apply(b Batch[R], read uint64, covers extent) {
 		}
 	}
 	t.set(next, covers == allRows)
-}
-
-// forgetBefore drops the partial reads and saved revocations that a load includes. t.applying is held.
-func (t *Table[R]) forgetBefore(load uint64) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.lastLoad = load
-	maps.DeleteFunc(t.readAt, func(_ string, read uint64) bool { return read < load })
-	maps.DeleteFunc(t.revoked, func(_ string, r *revocation[R]) bool { return !r.isUnsaved() && r.saved.Load() < load })
 }
 
 // set stores rows and reports the changes. t.applying is held.

@@ -135,8 +135,9 @@ func (w *world) start() *peer {
 	p.Table = mirror.NewTable(
 		mirror.Config{Name: "grants", Nodes: p, Tasks: group, Log: slog.New(slog.DiscardHandler)},
 		mirror.Source[grant]{
-			DB: w.db, Read: w.read, PageSize: 1, Revocations: mirror.Revocable[grant, revoked]("grant revoked"),
-			Changed: func(changes []mirror.Change[grant]) { p.changes = append(p.changes, changes...) },
+			DB: w.db, Read: w.read, PageSize: 1, RevokedKind: "grant revoked",
+			NewRevocation: func() mirror.Revocation[grant] { return new(revoked) },
+			Changed:       func(changes []mirror.Change[grant]) { p.changes = append(p.changes, changes...) },
 		})
 	p.Start(ctx)
 	w.mu.Lock()
@@ -217,7 +218,7 @@ func TestRevocationHoldsUntilItIsSaved(t *testing.T) {
 		for _, p := range []*peer{a, b, c} {
 			assert.Empty(t, p.secret("a"))
 			assert.Equal(t, "old", p.secret("b"))
-			assert.Equal(t, []string{"a"}, p.Unsaved())
+			assert.Len(t, p.Unsaved(), 1)
 		}
 
 		restore()

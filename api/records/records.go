@@ -91,8 +91,8 @@ func New(ctx context.Context, cfg Config) *Store {
 	s.mirror = mirror.NewTable(
 		mirror.Config{Name: "records", Expire: s.sweep, Nodes: cfg.Nodes, Tasks: cfg.Tasks, Log: cfg.Log},
 		mirror.Source[Record]{
-			DB: cfg.DB, Read: s.since, Changed: s.apply,
-			Revocations: mirror.Revocable[Record, revocation]("record revoked"),
+			DB: cfg.DB, Read: s.since, Changed: s.apply, RevokedKind: "record revoked",
+			NewRevocation: func() mirror.Revocation[Record] { return new(revocation) },
 		})
 	if cfg.DB != nil {
 		s.mirror.Start(ctx)

@@ -24,30 +24,20 @@ const (
 	listenLinkPrefix = "listen_"
 )
 
-// roomKeys are the stored keys of a persistent room. They are sent between nodes as JSON.
-type roomKeys struct {
-	keydb.Keys
-
-	Name string // of the room
-}
-
-// Key implements [mirror.Row].
-func (k roomKeys) Key() string { return k.Name }
-
 // keyStore has the stream keys and listen links of all rooms. Those of a persistent room are in the database and cached
 // on every node, so they work while it is unavailable. Those of an ephemeral room are part of its replicated state.
 type keyStore struct {
 	cfg    *Config
-	stored *mirror.Table[roomKeys] // empty without a database
+	stored *mirror.Table[keydb.Keys] // empty without a database
 }
 
 func newKeyStore(ctx context.Context, cfg *Config) *keyStore {
 	ks := &keyStore{cfg: cfg}
 	ks.stored = mirror.NewTable(mirror.Config{
 		Name: "broadcast keys", Notice: "broadcast_keys_changed", Nodes: cfg.Nodes, Tasks: cfg.Tasks, Log: cfg.Log,
-	}, mirror.Source[roomKeys]{
-		DB: cfg.DB, Read: ks.read, Changed: ks.changed, PageSize: 100,
-		Revocations: mirror.Revocable[roomKeys, withdrawal]("broadcast_key_withdrawn"),
+	}, mirror.Source[keydb.Keys]{
+		DB: cfg.DB, Read: ks.read, Changed: ks.changed, PageSize: 100, RevokedKind: "broadcast_key_withdrawn",
+		NewRevocation: func() mirror.Revocation[keydb.Keys] { return new(withdrawal) },
 	})
 	if cfg.DB != nil {
 		ks.stored.Start(ctx)
@@ -55,19 +45,16 @@ func newKeyStore(ctx context.Context, cfg *Config) *keyStore {
 	return ks
 }
 
-func (ks *keyStore) read(ctx context.Context, _ int64) (batch mirror.Batch[roomKeys], err error) {
+func (ks *keyStore) read(ctx context.Context, _ int64) (batch mirror.Batch[keydb.Keys], err error) {
 	err = ks.cfg.DB.Read(ctx, func(q storage.Querier) error {
-		all, err := keydb.All(ctx, q)
-		for name, keys := range all {
-			batch.Rows = append(batch.Rows, roomKeys{keys, name})
-		}
+		batch.Rows, err = keydb.All(ctx, q)
 		return err
 	})
 	return batch, err
 }
 
 // changed updates the open rooms whose link has changed.
-func (ks *keyStore) changed(changes []mirror.Change[roomKeys]) {
+func (ks *keyStore) changed(changes []mirror.Change[keydb.Keys]) {
 	for _, c := range changes {
 		if linkAmong(c.Before.All) != linkAmong(c.After.All) {
 			ks.cfg.Rooms.Configure(cmp.Or(c.Before.Name, c.After.Name))

@@ -56,7 +56,7 @@ type settingsResult struct {
 }
 
 func (s *Service) settingsOf(ctx context.Context, c caller.Caller, name string) (any, error) {
-	result := settingsResult{StreamKeys: []streamKeyObject{}, Unsaved: slices.Contains(s.keys.stored.Unsaved(), name)}
+	result := settingsResult{StreamKeys: []streamKeyObject{}, Unsaved: s.keys.hasUnsaved(name)}
 	if c.May(policy.ViewBroadcast, caller.Target{Room: name}) != nil {
 		return result, nil //nolint:nilerr // a host in a timeout may revoke, but not see
 	}

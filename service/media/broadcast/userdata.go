@@ -2,8 +2,6 @@ package broadcast
 
 import (
 	"context"
-	"maps"
-	"slices"
 
 	"hubbub/api/identity"
 	"hubbub/api/userdata"
@@ -25,16 +23,16 @@ func (s *Service) userData() userdata.Provider {
 }
 
 func (ks *keyStore) export(ctx context.Context, who identity.Identity, write func(any) error) error {
-	var issued map[string]keydb.Keys
+	var issued []keydb.Keys
 	if err := ks.cfg.DB.Read(ctx, func(q storage.Querier) (err error) {
 		issued, err = keydb.IssuedBy(ctx, q, who.User.ID)
 		return err
 	}); err != nil {
 		return err
 	}
-	for _, name := range slices.Sorted(maps.Keys(issued)) {
-		for _, k := range issued[name].All {
-			if err := write(exportedKey{name, k.Name, k.IsLink(), k.CreatedAt.UnixMilli()}); err != nil {
+	for _, keys := range issued {
+		for _, k := range keys.All {
+			if err := write(exportedKey{keys.Name, k.Name, k.IsLink(), k.CreatedAt.UnixMilli()}); err != nil {
 				return err
 			}
 		}

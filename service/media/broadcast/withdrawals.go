@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"hubbub/api/mirror"
 	"hubbub/internal/storage"
 	"hubbub/room"
 	"hubbub/service/media/broadcast/keydb"
@@ -31,7 +32,7 @@ func withdrawalOf(name string, keys []room.BroadcastKey, c room.BroadcastChange)
 
 func (w withdrawal) Key() string { return w.Room }
 
-func (w withdrawal) Restrict(keys roomKeys) *roomKeys {
+func (w withdrawal) Restrict(keys keydb.Keys) *keydb.Keys {
 	i := slices.IndexFunc(keys.All, func(k room.BroadcastKey) bool { return k.Secret == w.Secret })
 	if keys.All = slices.Clone(keys.All); i >= 0 && w.OnlySpeakers {
 		keys.All[i].ShowSpeakers = false
@@ -43,4 +44,9 @@ func (w withdrawal) Restrict(keys roomKeys) *roomKeys {
 
 func (w withdrawal) Save(ctx context.Context, q storage.Querier) error {
 	return keydb.Withdraw(ctx, q, w.Secret, w.OnlySpeakers)
+}
+
+// hasUnsaved reports whether a withdrawal in a room has yet to be stored.
+func (ks *keyStore) hasUnsaved(name string) bool {
+	return slices.ContainsFunc(ks.stored.Unsaved(), func(r mirror.Revocation[keydb.Keys]) bool { return r.Key() == name })
 }

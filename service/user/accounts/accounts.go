@@ -84,7 +84,7 @@ type Service struct {
 	deviceCache   *lru.Cache[string, cachedDevice] // by device ID
 	reads         readGuard                        // of accounts and devices
 	rechecks      chan deviceRef
-	standings     *mirror.Table[standingRow]
+	standings     *mirror.Table[accountdb.Standing]
 	settingsTable *mirror.Table[settingsRow]
 	signOuts      pendingSignOuts
 	settings      atomic.Pointer[storedSettings]
@@ -109,7 +109,7 @@ func New(ctx context.Context, cfg Config) *Service {
 		mirror.Source[settingsRow]{Read: s.readSettings, Changed: s.settingsChanged})
 	s.standings = mirror.NewTable(
 		mirror.Config{Name: "standings", Interval: time.Minute, Nodes: cfg.Nodes, Tasks: cfg.Tasks, Log: cfg.Log},
-		mirror.Source[standingRow]{Read: s.readStandings, Changed: s.standingsChanged})
+		mirror.Source[accountdb.Standing]{Read: s.readStandings, Changed: s.standingsChanged})
 	s.settingsTable.Start(ctx)
 	s.standings.Start(ctx)
 	startedInOutage := !s.settingsTable.Loaded()

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"hubbub/api/identity"
+	"hubbub/api/mirror"
 	"hubbub/api/wire"
 	"hubbub/internal/policy"
 	"hubbub/room"
@@ -85,7 +86,7 @@ func (s *Service) readDevice(ctx context.Context, id string) (cachedDevice, erro
 	now, apply := time.Now(), s.standings.BeginRead()
 	a, device, err := s.store.Device(ctx, id, now)
 	if err == nil {
-		apply(batchOf(a.User, a))
+		apply(mirror.Batch[accountdb.Standing]{Rows: []accountdb.Standing{a.Standing()}})
 	}
 	switch {
 	case errors.Is(err, accountdb.ErrNotFound) || err == nil && a.State != accountdb.Active:

@@ -51,7 +51,7 @@ func withSession(t *testing.T) (*Service, *singleSession) {
 		rechecks:    make(chan deviceRef, 1),
 	}
 	s.standings = mirror.NewTable(mirror.Config{Nodes: s.cfg.Nodes, Log: s.cfg.Log},
-		mirror.Source[standingRow]{Changed: func([]mirror.Change[standingRow]) {}})
+		mirror.Source[accountdb.Standing]{Changed: func([]mirror.Change[accountdb.Standing]) {}})
 	for _, owner := range []string{"ada", "ben"} {
 		_, _, err := s.store.Create(ctx,
 			accountdb.Account{User: owner, Login: owner, Role: accountdb.Owner, State: accountdb.Active}, "", now)

@@ -11,20 +11,10 @@ import (
 	"hubbub/service/user/accounts/accountdb"
 )
 
-// standingRow is an account's standing. It is sent between nodes as JSON.
-type standingRow struct {
-	accountdb.Standing
-
-	User string
-}
-
-// Key implements [mirror.Row].
-func (r standingRow) Key() string { return r.User }
-
 func (s *Service) standingOf(user string) (_ accountdb.Standing, known bool) {
 	loaded := s.standings.Loaded()
 	row, found := s.standings.Get(user)
-	return row.Standing, found || loaded
+	return row, found || loaded
 }
 
 // Standing returns what the access policy needs to know of a user's account. known is false until the standings
@@ -39,7 +29,7 @@ func (s *Service) Standing(user string) (_ access.Account, known bool) {
 }
 
 // standingsChanged also rechecks the users' sessions, which are outdated if this node has missed an event.
-func (s *Service) standingsChanged(changes []mirror.Change[standingRow]) {
+func (s *Service) standingsChanged(changes []mirror.Change[accountdb.Standing]) {
 	s.cfg.AccessChanged()
 	for _, c := range changes {
 		if user := c.Before.User; user != "" {
@@ -50,27 +40,21 @@ func (s *Service) standingsChanged(changes []mirror.Change[standingRow]) {
 	}
 }
 
-// batchOf is the result of a read of one account, which is the zero Account if there is none.
-func batchOf(user string, a accountdb.Account) mirror.Batch[standingRow] {
-	return mirror.Batch[standingRow]{Rows: []standingRow{{a.Standing(), user}}}
-}
-
 // readAccount reads an account from the database, and updates its standing.
 func (s *Service) readAccount(ctx context.Context, user string) (accountdb.Account, error) {
 	apply := s.standings.BeginRead()
 	a, err := s.store.ByUser(ctx, user)
 	if err == nil || errors.Is(err, accountdb.ErrNotFound) {
-		apply(batchOf(user, a))
+		standing := a.Standing()
+		standing.User = user // also if there is no account
+		apply(mirror.Batch[accountdb.Standing]{Rows: []accountdb.Standing{standing}})
 	} else if !errors.Is(err, context.Canceled) {
 		s.standings.Invalidate()
 	}
 	return a, err
 }
 
-func (s *Service) readStandings(ctx context.Context, _ int64) (batch mirror.Batch[standingRow], err error) {
+func (s *Service) readStandings(ctx context.Context, _ int64) (mirror.Batch[accountdb.Standing], error) {
 	all, err := s.store.Standings(ctx)
-	for user, standing := range all {
-		batch.Rows = append(batch.Rows, standingRow{standing, user})
-	}
-	return batch, err
+	return mirror.Batch[accountdb.Standing]{Rows: all}, err
 }

@@ -15,25 +15,29 @@ import (
 // ErrNoRoom means that the persistent room does not exist.
 var ErrNoRoom = errors.New("persistent room not found")
 
-// All returns the keys of all rooms by room name, oldest first.
-func All(ctx context.Context, q storage.Querier) (map[string]Keys, error) { return read(ctx, q, "") }
+// All returns the keys of all rooms, ordered by room name.
+func All(ctx context.Context, q storage.Querier) ([]Keys, error) { return read(ctx, q, "") }
 
 // IssuedBy is All for the keys that a user has created.
-func IssuedBy(ctx context.Context, q storage.Querier, user string) (map[string]Keys, error) {
+func IssuedBy(ctx context.Context, q storage.Querier, user string) ([]Keys, error) {
 	return read(ctx, q, "AND k.issuer_user = $1", user)
 }
 
-// Keys are the keys of one room.
+// Keys are the keys of one room. They are sent between nodes as JSON.
 type Keys struct {
-	Room int64 // its database key, which a later room of the same name does not share
-	All  []room.BroadcastKey
+	Name string
+	Room int64               // its database key, which a later room of the same name does not share
+	All  []room.BroadcastKey // oldest first
 }
 
-func read(ctx context.Context, q storage.Querier, condition string, args ...any) (map[string]Keys, error) {
-	all := make(map[string]Keys)
+// Key identifies the room in a mirror.
+func (k Keys) Key() string { return k.Name }
+
+func read(ctx context.Context, q storage.Querier, condition string, args ...any) ([]Keys, error) {
+	var all []Keys
 	query := `SELECT r.name, k.room, k.id, k.name, k.secret, k.created_at, k.issuer, k.show_speakers
 		FROM broadcast_keys k JOIN rooms r ON r.key = k.room
-		WHERE r.removed_at = 0 ` + condition + ` ORDER BY k.created_at, k.id`
+		WHERE r.removed_at = 0 ` + condition + ` ORDER BY r.name, k.created_at, k.id`
 	err := storage.Each(ctx, q, query, args, func(scan func(...any) error) error {
 		var name, issuer string
 		var roomKey, created int64
@@ -43,7 +47,10 @@ func read(ctx context.Context, q storage.Querier, condition string, args ...any)
 			err = json.Unmarshal([]byte(issuer), &k.Issuer)
 		}
 		k.CreatedAt = time.UnixMilli(created)
-		all[name] = Keys{Room: roomKey, All: append(all[name].All, k)}
+		if len(all) == 0 || all[len(all)-1].Room != roomKey {
+			all = append(all, Keys{Name: name, Room: roomKey})
+		}
+		all[len(all)-1].All = append(all[len(all)-1].All, k)
 		return err
 	})
 	if err != nil {

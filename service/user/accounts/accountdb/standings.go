@@ -10,30 +10,33 @@ import (
 	"hubbub/internal/storage"
 )
 
-// Standing is what the access policy needs to know of an account.
+// Standing is what the access policy needs to know of an account. It is sent between nodes as JSON.
 type Standing struct {
+	User      string
 	Rank      policy.Rank
 	Active    bool
 	RevokedAt int64 // see [Account]
 }
+
+// Key identifies the account in a mirror.
+func (s Standing) Key() string { return s.User }
 
 // Standing returns the account's standing. That of the zero Account is zero.
 func (a Account) Standing() Standing {
 	if a.User == "" {
 		return Standing{}
 	}
-	return Standing{a.Role.Rank(), a.State == Active, a.RevokedAt}
+	return Standing{a.User, a.Role.Rank(), a.State == Active, a.RevokedAt}
 }
 
-// Standings returns the standing of every account, by user ID.
-func (s *Store) Standings(ctx context.Context) (all map[string]Standing, err error) {
+// Standings returns the standing of every account.
+func (s *Store) Standings(ctx context.Context) (all []Standing, err error) {
 	err = s.db.Read(ctx, func(q storage.Querier) error {
-		all = make(map[string]Standing)
 		return storage.Each(ctx, q, `SELECT p.id, a.role, a.state, a.revoked_at`+tables, nil,
 			func(scan func(...any) error) error {
 				var a Account
 				err := scan(&a.User, &a.Role, &a.State, &a.RevokedAt)
-				all[a.User] = a.Standing()
+				all = append(all, a.Standing())
 				return err
 			})
 	})
