@@ -19,7 +19,10 @@ func (s *Store) Revoke(ctx context.Context, by netip.Prefix, r Record) error {
 	if _, refused := errors.AsType[*wire.Error](err); err == nil || refused || !found {
 		return err
 	}
-	return s.mirror.Revoke(ctx, revocation{Record{Kind: r.Kind, Owner: r.Owner, Subject: r.Subject, Value: known.Value}})
+	return s.mirror.Revoke(
+		ctx,
+		revocation{Record{Kind: r.Kind, Owner: r.Owner, Subject: r.Subject, Value: known.Value}},
+	)
 }
 
 // Unsaved counts the revocations that wait for the database.

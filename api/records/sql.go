@@ -67,7 +67,9 @@ func (t transaction) eraseWriter(ctx context.Context, user string) error {
 // since returns the records changed after a change number.
 func (s *Store) since(ctx context.Context, after int64) (b mirror.Batch[Record], err error) {
 	if err := s.cfg.DB.Read(ctx, func(q storage.Querier) error {
-		if err := q.QueryRowContext(ctx, `SELECT last FROM record_changes`).Scan(&b.Last); err != nil || b.Last == after {
+		if err := q.QueryRowContext(ctx, `SELECT last FROM record_changes`).
+			Scan(&b.Last); err != nil ||
+			b.Last == after {
 			return err
 		}
 		return storage.Each(ctx, q,

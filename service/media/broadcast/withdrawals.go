@@ -48,5 +48,8 @@ func (w withdrawal) Save(ctx context.Context, q storage.Querier) error {
 
 // hasUnsaved reports whether a withdrawal in a room has yet to be stored.
 func (ks *keyStore) hasUnsaved(name string) bool {
-	return slices.ContainsFunc(ks.stored.Unsaved(), func(r mirror.Revocation[keydb.Keys]) bool { return r.Key() == name })
+	return slices.ContainsFunc(
+		ks.stored.Unsaved(),
+		func(r mirror.Revocation[keydb.Keys]) bool { return r.Key() == name },
+	)
 }

@@ -10,9 +10,8 @@ import (
 	"time"
 
 	"hubbub/api/identity"
-	"hubbub/cluster/node"
+	"hubbub/api/mirror"
 	"hubbub/internal/storage"
-	"hubbub/internal/task"
 	"hubbub/room"
 	"hubbub/room/live"
 	"hubbub/service/voice/roomcatalog/roomdb"
@@ -23,8 +22,7 @@ import (
 type catalog struct {
 	byName map[string]*entry
 	byKey  map[int64]*entry
-	last   int64 // last change number read
-	loaded bool  // false until loaded from the database or a peer
+	loaded bool // false until loaded from the database or a peer
 }
 
 // entry is a persistent room with its role and ban decisions.
@@ -131,7 +129,7 @@ func (r *Rooms) Asides(name string) string {
 	return voicewhisper.Hidden
 }
 
-// rules returns the initial moderation state of the live room. Plain roles are omitted, except for guests, whose ID
+// rules returns the stored moderation state for the live room. Plain roles are omitted, except for guests, whose ID
 // changes with each visit.
 func (e *entry) rules() room.Rules {
 	rules := room.Rules{Locked: e.Locked, LockedAt: e.LockedAt, Inviting: e.Inviting, InvitingAt: e.InvitingAt}
@@ -173,115 +171,46 @@ func moderationState(role string) room.ModerationState {
 }
 
 const (
-	// kindChanged asks a node to reload changes from the database.
-	kindChanged = "rooms changed"
-
-	initialLoadTimeout = 10 * time.Second // for the initial load, which blocks startup
-	refreshTimeout     = 10 * time.Second
-	// refreshInterval is the polling interval. Other nodes announce changes immediately, but a notification can be
-	// lost.
-	refreshInterval = 15 * time.Second
-	retryInterval   = time.Second // during a database outage
-	rpcTimeout      = 2 * time.Second
+	rpcTimeout = 2 * time.Second
 
 	// Retention periods; see [roomdb.Expire].
-	guestRetention     = 90 * 24 * time.Hour // addresses get reassigned
-	auditLogRetention  = 180 * 24 * time.Hour
-	tombstoneRetention = 24 * time.Hour
-	expireInterval     = 6 * time.Hour
+	guestRetention    = 90 * 24 * time.Hour // addresses get reassigned
+	auditLogRetention = 180 * 24 * time.Hour
 )
-
-type changedRequest struct{}
-
-// handleChanged reloads after another node's change.
-func (r *Rooms) handleChanged(ctx context.Context, _ node.Process, _ changedRequest) (struct{}, error) {
-	err := r.refresh(ctx)
-	if err != nil {
-		task.Wake(r.stale)
-	}
-	return struct{}{}, err
-}
-
-// broadcastChanged makes the other nodes reload, and waits for them for up to rpcTimeout.
-func (r *Rooms) broadcastChanged(ctx context.Context) {
-	if r.cfg.Nodes.IsStandalone() {
-		return
-	}
-	ctx, cancel := context.WithTimeout(ctx, rpcTimeout)
-	defer cancel()
-	r.cfg.Nodes.Broadcast(ctx, kindChanged, "", changedRequest{})
-}
-
-// refreshLoop reloads changes on notification, and periodically in case one was lost.
-func (r *Rooms) refreshLoop() {
-	timer := time.NewTimer(refreshInterval)
-	defer timer.Stop()
-	var expiredAt time.Time
-	unavailable := !r.current.Load().loaded // already logged
-	for {
-		select {
-		case <-r.ctx.Done():
-			return
-		case <-r.stale:
-		case <-timer.C:
-		}
-		ctx, cancel := context.WithTimeout(r.ctx, refreshTimeout)
-		err := r.refresh(ctx)
-		if err == nil && time.Since(expiredAt) > expireInterval {
-			err = r.expire(ctx)
-			expiredAt = time.Now()
-		}
-		cancel()
-		if err != nil && !r.current.Load().loaded {
-			r.syncFromPeer(r.ctx)
-		}
-		if err != nil && !unavailable && r.ctx.Err() == nil {
-			r.log.Warn("failed to refresh persistent rooms, using the cached catalog", "err", err)
-		}
-		unavailable = err != nil
-		if unavailable {
-			timer.Reset(retryInterval)
-		} else {
-			timer.Reset(refreshInterval)
-		}
-	}
-}
 
 // expire deletes data past its retention.
 func (r *Rooms) expire(ctx context.Context) error {
 	now := time.Now()
 	return r.cfg.Storage.Write(ctx, func(q storage.Querier) error {
 		return roomdb.Expire(ctx, q, now.Add(-guestRetention), now.Add(-auditLogRetention),
-			now.Add(-tombstoneRetention))
+			now.Add(-mirror.TombstoneRetention))
 	})
 }
 
-// refresh loads changes from the database and applies them to live rooms.
-func (r *Rooms) refresh(ctx context.Context) error {
-	r.loadMu.Lock()
-	defer r.loadMu.Unlock()
+// cache is the catalog as a [mirror.Cache].
+type cache struct{ rooms *Rooms }
+
+func (c cache) Loaded() bool { return c.rooms.current.Load().loaded }
+
+func (c cache) Load(ctx context.Context, after int64) (last int64, err error) {
+	var changes roomdb.Changes
+	if err = c.rooms.cfg.Storage.Read(ctx, func(q storage.Querier) error {
+		changes, err = roomdb.Since(ctx, q, after)
+		return err
+	}); err == nil {
+		c.rooms.load(changes, after == 0)
+	}
+	return changes.Last, err
+}
+
+// load applies changes to the catalog and to live rooms.
+func (r *Rooms) load(c roomdb.Changes, full bool) {
 	before := r.current.Load()
-	after := before.last
-	if time.Since(r.fullLoadAt) > tombstoneRetention/2 {
-		after = 0 // full reload, before tombstones of removed rooms expire
-	}
-	var c roomdb.Changes
-	err := r.cfg.Storage.Read(ctx, func(q storage.Querier) (err error) {
-		c, err = roomdb.Since(ctx, q, after)
-		return err
-	})
-	if err != nil {
-		return err
-	}
-	if after == 0 {
-		r.fullLoadAt = time.Now()
-	}
-	for _, name := range r.applyChanges(c, after == 0) {
+	for _, name := range r.applyChanges(c, full) {
 		r.cfg.Moderation.Configure(name)
 		r.notifySettings(name, before.byName[name])
 		r.expelRevoked(before.byName[name], r.current.Load().byName[name])
 	}
-	return nil
 }
 
 // applyChanges publishes a new catalog and returns the names of the changed rooms. If full is set, c is a complete
@@ -290,17 +219,13 @@ func (r *Rooms) applyChanges(c roomdb.Changes, full bool) (changed []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	before := r.current.Load()
-	if len(c.Rooms)+len(c.People) == 0 && !full && before.loaded {
-		next := *before
-		next.last = c.Last
-		r.current.Store(&next)
+	if len(c.Rooms)+len(c.People) == 0 && !full {
 		return nil
 	}
 	next := newCatalogBuilder(before)
 	if full {
 		next = newCatalogBuilder(emptyCatalog(true))
 	}
-	next.last, next.loaded = c.Last, true
 	for _, room := range c.Rooms {
 		next.setRoom(room)
 	}

@@ -64,7 +64,6 @@ func (a auditEntry) redact(erased func(user string) bool) (auditEntry, bool) {
 
 func (r *Rooms) decisionDone(a auditEntry, err error) {
 	if err == nil {
-		task.Wake(r.stale)
 		task.Wake(r.saved)
 		return
 	}
@@ -96,7 +95,7 @@ func (r *Rooms) announceLoop() {
 	for {
 		select {
 		case <-r.saved:
-			r.broadcastChanged(r.ctx)
+			_ = r.mirror.Publish(r.ctx) // logged and retried
 		case <-r.ctx.Done():
 			return
 		}

@@ -15,7 +15,6 @@ import (
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/person"
-	"hubbub/internal/task"
 	"hubbub/room"
 	"hubbub/room/live"
 	"hubbub/service/chat/conversation/postdb"
@@ -208,10 +207,9 @@ func (r *Rooms) create(
 		r.log.Warn("failed to store server mutes, they last until the room is empty", "room", name, "err", err)
 	}
 	r.log.Info("persistent room created", "room", name, "by", c.User.ID)
-	if err := r.refresh(ctx); err != nil {
+	if err := r.mirror.Publish(ctx); err != nil {
 		return nil, err
 	}
-	r.broadcastChanged(ctx)
 	return r.require(name)
 }
 
@@ -337,14 +335,13 @@ func (r *Rooms) write(ctx context.Context, f func(storage.Querier) error) error 
 	}
 	err := r.cfg.Storage.Write(ctx, f)
 	if errors.Is(err, roomdb.ErrNotFound) {
-		task.Wake(r.stale)
+		r.mirror.Invalidate()
 		return wire.NotFound("persistent room not found")
 	}
 	if err != nil {
 		return err
 	}
-	r.broadcastChanged(ctx)
-	return r.refresh(ctx)
+	return r.mirror.Publish(ctx)
 }
 
 type removeRoomParams struct {

@@ -3,11 +3,10 @@ package roomcatalog
 import (
 	"cmp"
 	"context"
-	"errors"
 	"maps"
 	"slices"
-	"time"
 
+	"hubbub/api/mirror"
 	"hubbub/cluster/node"
 	"hubbub/cluster/rpc"
 	"hubbub/service/voice/roomcatalog/roomdb"
@@ -23,7 +22,6 @@ const (
 	maxPageBytes = 400 << 10
 	// roomSize and decisionSize are approximate encoded sizes, excluding free text.
 	roomSize, decisionSize = 500, 200
-	peerSyncTimeout        = 5 * time.Second
 )
 
 type catalogRequest struct {
@@ -36,13 +34,11 @@ type catalogResponse struct {
 	More   bool              `json:"more"`
 }
 
-var errNotLoaded = errors.New("room catalog not loaded")
-
 // handleCatalog returns one page of the catalog.
 func (r *Rooms) handleCatalog(_ context.Context, _ node.Process, after catalogRequest) (catalogResponse, error) {
 	c := r.current.Load()
 	if !c.loaded {
-		return catalogResponse{}, errNotLoaded
+		return catalogResponse{}, mirror.ErrNotLoaded
 	}
 	var page catalogResponse
 	size := 0
@@ -61,37 +57,17 @@ func (r *Rooms) handleCatalog(_ context.Context, _ node.Process, after catalogRe
 	return page, nil
 }
 
-// syncFromPeer loads the catalog from another node, for use until the database is available.
-func (r *Rooms) syncFromPeer(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, peerSyncTimeout)
-	defer cancel()
-	r.loadMu.Lock()
-	defer r.loadMu.Unlock()
-	for _, other := range r.cfg.Nodes.Others() {
-		snapshot, err := r.fetchCatalog(ctx, other.Process)
+func (c cache) Copy(ctx context.Context, from node.Process) error {
+	var snapshot roomdb.Changes
+	for after := int64(0); ; after = snapshot.Rooms[len(snapshot.Rooms)-1].Key {
+		page, err := rpc.Call[catalogResponse](ctx, c.rooms.cfg.Nodes, from, kindCatalog, catalogRequest{after})
 		if err != nil {
-			r.log.Debug("failed to fetch the room catalog from a peer", "node", other.Name, "err", err)
-			continue
-		}
-		r.log.Info("room catalog loaded from a peer until the database is available", "node", other.Name,
-			"rooms", len(snapshot.Rooms))
-		for _, name := range r.applyChanges(snapshot, true) {
-			r.cfg.Moderation.Configure(name)
-		}
-		return
-	}
-}
-
-func (r *Rooms) fetchCatalog(ctx context.Context, other node.Process) (snapshot roomdb.Changes, err error) {
-	for after := int64(0); ; {
-		page, err := rpc.Call[catalogResponse](ctx, r.cfg.Nodes, other, kindCatalog, catalogRequest{after})
-		if err != nil {
-			return snapshot, err
+			return err
 		}
 		snapshot.Rooms, snapshot.People = append(snapshot.Rooms, page.Rooms...), append(snapshot.People, page.People...)
 		if !page.More || len(page.Rooms) == 0 {
-			return snapshot, nil
+			c.rooms.load(snapshot, true)
+			return nil
 		}
-		after = page.Rooms[len(page.Rooms)-1].Key
 	}
 }

@@ -1,7 +1,7 @@
 // Package roomcatalog manages persistent rooms: their settings, access control and moderation decisions.
 //
-// [Rooms] caches all of them on every node, so that joins never wait for the database. catalog.go keeps the cache
-// current. The package also serves room lists and occupancy, for ephemeral rooms too (list.go, watch.go, prejoin.go).
+// [Rooms] mirrors all of them on every node (catalog.go), so that joins never wait for the database. The package also
+// serves room lists and occupancy, for ephemeral rooms too (list.go, watch.go, prejoin.go).
 package roomcatalog
 
 import (
@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"hubbub/api/caller"
+	"hubbub/api/mirror"
 	"hubbub/api/records"
 	"hubbub/cluster/rpc"
 	"hubbub/internal/policy"
@@ -78,10 +79,7 @@ type Rooms struct {
 	rate *quota.NetworkLimiter // changes, by network
 
 	current atomic.Pointer[catalog]
-
-	loadMu     sync.Mutex    // held while loading from the database
-	fullLoadAt time.Time     // time of the last full load
-	stale      chan struct{} // signals a pending reload
+	mirror  *mirror.Mirror
 
 	mu sync.Mutex // held while current is replaced
 
@@ -99,25 +97,21 @@ type Rooms struct {
 func New(ctx context.Context, cfg Config) *Rooms {
 	r := &Rooms{
 		cfg: cfg, ctx: ctx, log: cfg.Log, rate: quota.NewNetworkLimiter(time.Second/changesPerSecond, changeBurst),
-		stale: make(chan struct{}, 1), saved: make(chan struct{}, 1), restricted: make(chan struct{}, 1),
+		saved: make(chan struct{}, 1), restricted: make(chan struct{}, 1),
 	}
 	r.decisions = r.newDecisionQueue()
 	r.current.Store(emptyCatalog(cfg.Storage == nil))
-	rpc.Handle(cfg.Nodes, kindChanged, r.handleChanged)
 	rpc.Handle(cfg.Nodes, kindRoleOverride, r.handleRoleOverride)
 	rpc.Handle(cfg.Nodes, kindDefaultRole, r.handleDefaultRole)
 	if cfg.Storage == nil {
 		return r
 	}
 	cfg.Records.Subscribe(r.groupsChanged)
+	cfg.Records.Subscribe(r.serverMutesChanged)
 	rpc.Handle(cfg.Nodes, kindCatalog, r.handleCatalog)
-	ctx, cancel := context.WithTimeout(ctx, initialLoadTimeout)
-	defer cancel()
-	if err := r.refresh(ctx); err != nil {
-		r.log.Warn("failed to load persistent rooms, rejecting joins until they are loaded", "err", err)
-		task.Wake(r.stale)
-	}
-	r.cfg.Tasks.Loop(r.ctx, r.refreshLoop)
+	r.mirror = mirror.New(
+		mirror.Config{Name: "rooms", Expire: r.expire, Nodes: cfg.Nodes, Tasks: cfg.Tasks, Log: cfg.Log}, cache{r})
+	r.mirror.Start(ctx)
 	r.cfg.Tasks.Loop(r.ctx, r.saveLoop)
 	r.cfg.Tasks.Loop(r.ctx, r.announceLoop)
 	r.cfg.Tasks.Loop(r.ctx, r.suspensionLoop)

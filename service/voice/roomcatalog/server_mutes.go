@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"errors"
 	"net/netip"
+	"strconv"
+	"strings"
 	"time"
 
 	"hubbub/api/identity"
@@ -70,7 +72,18 @@ func (r *Rooms) ServerMuted(name, user string) (live.Person, policy.Rank, bool) 
 	}, stored.Rank, found
 }
 
-// serverMutes returns the server mutes with which a persistent room opens.
+// serverMutesChanged applies stored server mutes to live rooms, whose owner node may have missed the decision.
+func (r *Rooms) serverMutesChanged(changed []records.Record) {
+	rooms := r.current.Load().byKey
+	for _, record := range changed {
+		key, _ := strconv.ParseInt(strings.TrimPrefix(record.Owner, "room "), 10, 64) // see recordOwner
+		if record.Kind == kindServerMute && record.Value != "" && rooms[key] != nil {
+			r.cfg.Moderation.Configure(rooms[key].Name)
+		}
+	}
+}
+
+// serverMutes returns the stored server mutes of a persistent room.
 func (r *Rooms) serverMutes(e *entry) (all []room.Decision) {
 	for _, record := range r.cfg.Records.Of(kindServerMute, recordOwner(e.Key)) {
 		stored := decodeMute(record)

@@ -210,34 +210,37 @@ func TestMirrorWithoutACopyFailsClosed(t *testing.T) {
 
 // The requests are those that a node of v0.1.0 sends during a rolling upgrade.
 func TestMirrorsServeEarlierReleases(t *testing.T) {
-	inprocess.TestNode(t, func(t *testing.T, network *simnet.Network, start func(func(*server.Config)) *inprocess.Server) {
-		m := &mirrorTest{t: t, network: network, db: database.File(t), start: start}
-		s := m.join("upgraded")
-		ada := s.Member(t, "ada", testclient.Grants{"admin": true})
-		ada.MustMakeRoom("den", client.RoomSettings{})
-		s.Reader(t, "eve")
-		require.NoError(t, ada.Block(t.Context(), "eve"))
-		link, err := ada.SetListenLink(t.Context(), "den", true)
-		require.NoError(t, err)
-		earlier := gossip.Listen(t, network, "earlier", m.nodes...)
-		require.NoError(t, earlier.Start(gossip.NoRooms{}))
-		gossip.Meet(t, earlier, m.nodes[0])
+	inprocess.TestNode(
+		t,
+		func(t *testing.T, network *simnet.Network, start func(func(*server.Config)) *inprocess.Server) {
+			m := &mirrorTest{t: t, network: network, db: database.File(t), start: start}
+			s := m.join("upgraded")
+			ada := s.Member(t, "ada", testclient.Grants{"admin": true})
+			ada.MustMakeRoom("den", client.RoomSettings{})
+			s.Reader(t, "eve")
+			require.NoError(t, ada.Block(t.Context(), "eve"))
+			link, err := ada.SetListenLink(t.Context(), "den", true)
+			require.NoError(t, err)
+			earlier := gossip.Listen(t, network, "earlier", m.nodes...)
+			require.NoError(t, earlier.Start(gossip.NoRooms{}))
+			gossip.Meet(t, earlier, m.nodes[0])
 
-		for _, c := range []struct{ kind, request, response string }{
-			{"records changed", `{}`, `{}`},
-			{"rooms changed", `{}`, `{}`},
-			{"broadcast_keys_changed", `{}`, `{}`},
-			{"token_user", `{"user":"eve"}`, `{}`},
-			{"people", `{"server":true}`, `{}`},
-			{"records known", `{"kind":"","owner":""}`, `[{"kind":"block","owner":"ada","subject":"eve",`},
-			{"records known", `{"kind":"block","owner":"ada","subject":"eve"}`, `null`},
-			{"rooms known", `{"after":0}`, `"den"`},
-			{"broadcast_key_withdrawn", `{"room":"den","secret":"` + link.ListenToken + `"}`, `{}`},
-		} {
-			response, err := earlier.Request(t.Context(), m.nodes[0].Self(), c.kind, []byte(c.request))
-			require.NoError(t, err, c.kind)
-			require.Contains(t, string(response), c.response, c.kind)
-		}
-		require.Equal(t, http.StatusUnauthorized, statusOfPost(t, s, "/v1/whep/den", link.ListenToken))
-	})
+			for _, c := range []struct{ kind, request, response string }{
+				{"records changed", `{}`, `{}`},
+				{"rooms changed", `{}`, `{}`},
+				{"broadcast_keys_changed", `{}`, `{}`},
+				{"token_user", `{"user":"eve"}`, `{}`},
+				{"people", `{"server":true}`, `{}`},
+				{"records known", `{"kind":"","owner":""}`, `[{"kind":"block","owner":"ada","subject":"eve",`},
+				{"records known", `{"kind":"block","owner":"ada","subject":"eve"}`, `null`},
+				{"rooms known", `{"after":0}`, `"den"`},
+				{"broadcast_key_withdrawn", `{"room":"den","secret":"` + link.ListenToken + `"}`, `{}`},
+			} {
+				response, err := earlier.Request(t.Context(), m.nodes[0].Self(), c.kind, []byte(c.request))
+				require.NoError(t, err, c.kind)
+				require.Contains(t, string(response), c.response, c.kind)
+			}
+			require.Equal(t, http.StatusUnauthorized, statusOfPost(t, s, "/v1/whep/den", link.ListenToken))
+		},
+	)
 }
