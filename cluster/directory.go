@@ -21,7 +21,7 @@ type Claim = ownership.Claim
 
 // Directory errors. Its methods also return context errors and those of DirectoryConfig.Call.
 var (
-	// ErrOwnerAlive rejects a takeover because the room's home node can reach the owner. Retry later.
+	// ErrOwnerAlive rejects a takeover because some node can reach the owner. Retry later.
 	ErrOwnerAlive = errors.New("the room's owner is alive")
 	// ErrNotOwner rejects a handover because this node does not own the room.
 	ErrNotOwner = errors.New("this node does not own the room")
@@ -61,7 +61,7 @@ const DefaultMaxClaims = 200_000
 //
 // A claim is valid while its owner's process is alive and no greater claim is known.
 //
-// A room is watched from Locate, TakeOver or a handover to this node until Release or Forget.
+// A room is watched from Watch, Locate, TakeOver or a handover to this node until Release or Forget.
 //
 // Directory is a prometheus.Collector. It is safe for concurrent use, but Close must not be called from OnChange.
 type Directory struct {
@@ -151,6 +151,22 @@ func (d *Directory) Known(room string) (Claim, bool) {
 	return d.validClaim(room)
 }
 
+// Last returns the greatest claim that this node knows for a room, or the zero value, and whether it is valid.
+func (d *Directory) Last(room string) (last Claim, valid bool) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	last, ok := d.table.Get(room)
+	return last, ok && isValid(last, d.members.current.Load())
+}
+
+// Watch makes OnChange report the changes of a room's owner.
+func (d *Directory) Watch(room string) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	c, known := d.validClaim(room)
+	d.watch(room, notified{c, known})
+}
+
 // Claims returns all valid claims.
 func (d *Directory) Claims() []Claim {
 	d.mu.Lock()
@@ -183,7 +199,7 @@ func (d *Directory) Locate(ctx context.Context, room string) (Claim, error) {
 }
 
 // TakeOver finds a new owner for a room whose owner, named by lost, is unreachable. The home node, chosen among the
-// other members, probes that owner. If the probe fails, the first requester becomes the owner and later ones get its
+// other members, probes that owner, also through other nodes. If no probe succeeds, the first requester becomes the owner and later ones get its
 // claim. Otherwise the error wraps ErrOwnerAlive.
 func (d *Directory) TakeOver(ctx context.Context, room string, lost Claim) (Claim, error) {
 	if c, ok := d.watchKnown(room); ok && c.Owner != lost.Owner {

@@ -40,12 +40,15 @@ func defaultTiming() timing {
 const (
 	opLocate   = "locate"
 	opTakeover = "succeed"
-	opHandover = "take" // a handover
+	opHandover = "take"  // a handover
+	opProbe    = "probe" // fails with ErrOwnerAlive if the node reaches the lost owner; since node.Merging
 )
 
 const (
 	maxHomes = 3 // home nodes tried per request
 	maxHops  = 2 // forwards between nodes with different membership views
+	// maxWitnesses limits the nodes that probe an owner for the home node.
+	maxWitnesses = 3
 )
 
 // claimRequest is a request to another node's Directory.
@@ -89,7 +92,7 @@ func parseClaimRequest(body []byte) (claimRequest, error) {
 		len(q.For) <= ownership.MaxOwner && len(q.Boot) <= ownership.MaxBoot && q.Hops >= 0 && len(q.Avoid) <= maxHomes
 	switch q.Kind {
 	case opLocate:
-	case opTakeover:
+	case opTakeover, opProbe:
 		ok = ok && q.Lost.Valid() && !q.Lost.Released && q.Lost.Room == q.Room
 	case opHandover:
 		ok = ok && q.Offer.Valid() && q.Offer.Room == q.Room && !q.Offer.Released

@@ -5,6 +5,9 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
 
 	"hubbub/cluster/node"
 	"hubbub/cluster/ownership"
@@ -44,6 +47,12 @@ func reason(err error) string {
 }
 
 func (d *Directory) serve(ctx context.Context, q *claimRequest) (Claim, error) {
+	if q.Kind == opProbe {
+		if d.isReachable(ctx, q.Lost.Owner) {
+			return Claim{}, ErrOwnerAlive
+		}
+		return q.Lost, nil
+	}
 	// A claim for an unknown process would be invalid here, so the next requester would become the owner too.
 	wait, cancel := context.WithTimeout(ctx, d.limits.arrival)
 	defer cancel()
@@ -96,7 +105,7 @@ func (d *Directory) serveTakeover(ctx context.Context, q *claimRequest) (Claim, 
 	if c, ok := d.takenOver(q); ok {
 		return c, nil
 	}
-	if d.isReachable(ctx, q.Lost.Owner) {
+	if d.isWitnessed(ctx, q.Lost) {
 		return Claim{}, ErrOwnerAlive
 	}
 	if n, ok := d.members.Find(q.For); ok && n.Draining {
@@ -115,6 +124,37 @@ func (d *Directory) serveTakeover(ctx context.Context, q *claimRequest) (Claim, 
 func (d *Directory) takenOver(q *claimRequest) (Claim, bool) {
 	c, ok := d.Known(q.Room)
 	return c, ok && c.Owner != q.Lost.Owner
+}
+
+// isWitnessed reports whether this node or one of a few others reaches a claim's owner, as in SWIM's indirect probes
+// (Das et al., 2002). One broken link therefore moves no room by force. Concurrent callers share one round.
+func (d *Directory) isWitnessed(ctx context.Context, lost Claim) bool {
+	v := d.members.current.Load()
+	if !v.alive(lost.Owner) {
+		return false
+	}
+	alive, _, _ := d.probes.Do("witnesses of "+lost.Owner.String(), func() (any, error) {
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), d.limits.probe)
+		defer cancel()
+		var alive atomic.Bool
+		var probing sync.WaitGroup
+		witnesses := slices.DeleteFunc(slices.Clone(v.sorted), func(n node.Member) bool {
+			return n.Process == d.self || n.Process == lost.Owner || n.Capability < node.Merging
+		})
+		for _, witness := range witnesses[:min(len(witnesses), maxWitnesses)] {
+			probing.Go(func() {
+				_, err := d.callNode(ctx, witness.Process, &claimRequest{Kind: opProbe, Room: lost.Room, Lost: lost})
+				alive.CompareAndSwap(false, errors.Is(err, ErrOwnerAlive))
+			})
+		}
+		if d.isReachable(ctx, lost.Owner) {
+			alive.Store(true)
+			cancel()
+		}
+		probing.Wait()
+		return alive.Load(), nil
+	})
+	return alive == true
 }
 
 // isReachable probes a process. Concurrent callers share one probe.

@@ -120,7 +120,7 @@ func NewMembers(cfg MembersConfig) (*Members, error) {
 	self := node.Member{
 		Process: node.Process{Name: cfg.Name, Boot: hex.EncodeToString(boot[:])},
 		HTTP:    cfg.HTTP,
-		Version: cfg.Version,
+		Version: cfg.Version, Capability: node.Current,
 	}
 
 	if len(cfg.Keys) == 0 {

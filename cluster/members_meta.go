@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"math"
 	"net/netip"
 
 	"github.com/hashicorp/memberlist"
@@ -23,7 +24,7 @@ const (
 var errMeta = errors.New("invalid node metadata")
 
 // encodeMeta encodes a node's metadata: version, flags, load, link address, boot id, version of the
-// software, HTTP address. Each string follows its length. memberlist allows 512 bytes.
+// software, HTTP address, capability. Each string follows its length. memberlist allows 512 bytes.
 func encodeMeta(n node.Member) ([]byte, error) {
 	link, err := n.Link.MarshalBinary()
 	if err != nil {
@@ -40,6 +41,7 @@ func encodeMeta(n node.Member) ([]byte, error) {
 		}
 		b = append(append(b, byte(len(s))), s...)
 	}
+	b = binary.AppendUvarint(b, uint64(n.Capability))
 	if len(b) > memberlist.MetaMaxSize {
 		return nil, fmt.Errorf("metadata of node %s is %d bytes, limit is %d", n.Name, len(b), memberlist.MetaMaxSize)
 	}
@@ -83,6 +85,8 @@ func decodeMeta(b []byte) (node.Member, error) {
 		}
 		*s, b = string(b[:length]), b[length:]
 	}
+	capability, _ := binary.Uvarint(b) // 0 if absent
+	n.Capability = node.Capability(min(capability, math.MaxInt32))
 	if err := n.Link.UnmarshalBinary([]byte(link)); err != nil || !n.Link.IsValid() {
 		return node.Member{}, fmt.Errorf("%w: link address", errMeta)
 	}

@@ -1,6 +1,9 @@
 package room
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // Adopt merges a participant from a replica that diverged during a network partition. It returns false if the
 // participant is rejected.
@@ -65,8 +68,27 @@ func (r *Room) AdoptMessage(m MessageSnapshot) (Message, bool) {
 	return adopted, true
 }
 
-// CountMerge makes Info.Merges differ from its value on both sides of a merge.
-func (r *Room) CountMerge(other int) { r.merges = max(r.merges, other) + 1 }
+// CountMerge changes Info.Merges.
+func (r *Room) CountMerge() { r.merges++ }
+
+// MergeDecisions returns the decisions of two diverged replicas: the newer one about each subject, or a ban.
+func MergeDecisions(own, other []Decision) []Decision {
+	merged := newDecisions(slices.Concat(other, own))
+	return merged.all()
+}
+
+// Settle restores the room's invariants after it was restored from a merged snapshot.
+func (r *Room) Settle() {
+	clear(r.csrcs)
+	for _, m := range r.members {
+		for _, taken := r.csrcs[m.CSRC]; taken || m.CSRC == 0; _, taken = r.csrcs[m.CSRC] {
+			m.CSRC++
+		}
+		r.csrcs[m.CSRC], m.Participant = struct{}{}, m.enforced()
+	}
+	r.skipsTimedOut = true
+	r.ensureHost(nil)
+}
 
 // BumpVersion increments the version, or sets it to v if that is higher. This replica's clients, and those of another
 // replica below v, see a gap and refetch the room.

@@ -84,6 +84,20 @@ func (r Rules) Since(other Rules) Rules {
 	return newer
 }
 
+// RestrictionsSince returns the lock and the decisions in r that are later than those in other, and differ from them.
+func (r Rules) RestrictionsSince(other Rules) Rules {
+	later := func(all, other []Decision) []Decision {
+		known := newDecisions(other)
+		return slices.DeleteFunc(decisionsSince(all, other),
+			func(d Decision) bool { return !d.Time.After(known.of(d.subject()).Time) })
+	}
+	newer := Rules{Decisions: later(r.Decisions, other.Decisions), Mutes: later(r.Mutes, other.Mutes)}
+	if r.Locked != other.Locked && r.LockedAt.After(other.LockedAt) {
+		newer.Locked, newer.LockedAt, newer.Inside = r.Locked, r.LockedAt, r.Inside
+	}
+	return newer
+}
+
 // decisionsSince returns the decisions that are newer than those in other, and differ from them.
 func decisionsSince(all, other []Decision) (newer []Decision) {
 	known := newDecisions(other)

@@ -20,6 +20,19 @@ func (p Process) Compare(other Process) int {
 	return cmp.Or(cmp.Compare(p.Name, other.Name), cmp.Compare(p.Boot, other.Boot))
 }
 
+// Capability numbers what nodes can do together. A node uses a feature with another one only if that has its number. A
+// rolling upgrade spans one release, so code for a number below that of the previous release can go.
+type Capability int
+
+// The history of capabilities. Nodes up to v0.1.0 announce none, which reads as 0.
+const (
+	// Merging nodes hold standby replicas, and merge partitioned rooms by their stamps (v0.2.0).
+	Merging Capability = iota + 1
+
+	// Current is the capability of this release.
+	Current = Merging
+)
+
 // Member is a cluster member: a process and its gossiped metadata.
 type Member struct {
 	Process
@@ -27,7 +40,8 @@ type Member struct {
 	Link netip.AddrPort // for links, UDP: the port after that of gossip
 	HTTP string         // where its clients connect, as configured
 	// Version is the release of the software.
-	Version string
+	Version    string
+	Capability Capability
 	// Draining means that the node is shutting down and gets no new rooms.
 	Draining bool
 	Load     int // participants; a few seconds stale

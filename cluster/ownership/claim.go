@@ -12,8 +12,8 @@
 // in rank decides. A draining node becomes the owner only if all nodes are draining.
 //
 // Takeover: a node that cannot reach the owner asks the home node among the remaining members, which probes the owner
-// once for all concurrent requesters. If the probe fails, the first requester becomes the owner, with an epoch above
-// any that either has seen.
+// once for all concurrent requesters, directly and through other nodes. If no probe succeeds, the first requester becomes
+// the owner, with an epoch above any that either has seen.
 //
 // Handover: the new owner accepts before any other node learns of it.
 //

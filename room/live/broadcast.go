@@ -38,10 +38,10 @@ type Audience struct {
 
 // broadcasting is a room's broadcast state on this node. Guarded by the room lock.
 type broadcasting struct {
-	audience  *Audience
-	pending   *request // announces the number of listeners
-	refusedBy owner    // rejected the last announcement
-	orphans   *time.Timer
+	audience *Audience
+	pending  *request // announces the number of listeners
+	refused  bool     // the owner has rejected the last announcement
+	orphans  *time.Timer
 }
 
 // OpenAudience announces listeners to an occupied room on any node. There can be one Audience per room on a node, which
@@ -68,7 +68,7 @@ func (rs *Rooms) OpenAudience(name string, listeners int, opener quota.Key) (*Au
 		case r.broadcasting.audience != nil:
 			err = ConflictError("the room already has an audience on this node")
 		default:
-			r.broadcasting.audience, r.broadcasting.refusedBy = a, nil
+			r.broadcasting.audience, r.broadcasting.refused = a, false
 		}
 	})
 	if err != nil {
@@ -136,7 +136,7 @@ func (r *liveRoom) syncBroadcast() {
 		self.Count = b.audience.count
 	}
 	announced := func() int { return r.replica.Room().Broadcast().ListenersOn(self.Node) }
-	if b.pending == nil && r.owner != nil && r.owner != b.refusedBy && announced() != self.Count {
+	if b.pending == nil && r.hasOwner() && !b.refused && announced() != self.Count {
 		b.pending = broadcastRequest(room.BroadcastChange{Listeners: &self})
 		r.post(b.pending)
 		r.settleAnnouncement()
@@ -182,7 +182,7 @@ func (r *liveRoom) settleAnnouncement() {
 	if err == nil {
 		return
 	}
-	b.refusedBy = r.owner
+	b.refused = true
 	if b.audience != nil {
 		b.audience.end(fmt.Errorf("announce listeners: %w", err))
 	}
@@ -202,12 +202,12 @@ func (r *liveRoom) watchOrphans() {
 }
 
 func (r *liveRoom) orphans() (nodes []string) {
-	o, isLocal := r.owner.(*localOwner)
-	if !isLocal || !o.isSequencing() {
+	latest := r.core().Latest()
+	if latest == nil || r.ended {
 		return nil
 	}
-	for _, l := range o.latest.Room().Broadcast().Listeners {
-		if !o.hasNode(l.Node) {
+	for _, l := range latest.Room().Broadcast().Listeners {
+		if !r.isPeer(l.Node) {
 			nodes = append(nodes, l.Node)
 		}
 	}

@@ -52,7 +52,7 @@ type captioning struct {
 	permits       map[string]*permit // of the viewers who have one
 	checking      bool               // a check of the permits is scheduled or running
 	pending       *request           // announces this node's demand
-	refusedBy     owner              // rejected the last announcement
+	refused       bool               // the owner has rejected the last demand
 	orphans       *time.Timer
 	transcription *transcription
 	utterances    map[string]*utterance // the recent ones, by ID
@@ -91,9 +91,6 @@ func (r *liveRoom) awaitDemand(ctx context.Context) error {
 		}
 		return demandRequest(demand), nil
 	})
-	if _, refused := errors.AsType[RefusedError](err); refused {
-		return errOlderRelease
-	}
 	if errors.Is(err, errAnnounced) || errors.Is(err, errRoomEnded) {
 		return nil
 	}
@@ -141,16 +138,10 @@ func (r *liveRoom) relayCaption(c Caption, from node.Process) {
 		return
 	}
 	r.showCaption(c)
-	switch o := r.owner.(type) {
-	case *localOwner:
-		for p, f := range o.followers {
-			if p != from && f.welcomed && o.latest.Room().CaptionDemandOf(nodeID(p)).Wanted {
-				f.write(roomFrame{Caption: &c})
-			}
-		}
-	case *remoteOwner:
-		if from == r.rooms.self {
-			_ = writeFrame(o.stream, roomFrame{Caption: &c}) // follow handles stream errors
+	for p, stream := range r.core().Peers() {
+		// A follower passes on only its own captions, and the owner only to nodes with readers.
+		if p != from && (!r.core().Owns() || r.replica.Room().CaptionDemandOf(nodeID(p)).Wanted) {
+			r.write(stream, roomFrame{Caption: &c})
 		}
 	}
 }
@@ -244,14 +235,14 @@ func (r *liveRoom) syncCaptions() {
 		select {
 		case err := <-c.pending.result:
 			if err != nil {
-				c.refusedBy = r.owner
+				c.refused = true
 			}
 		default:
 		}
 		c.pending = nil
 	}
 	demand := r.captionDemand()
-	if c.pending == nil && r.owner != nil && r.owner != c.refusedBy &&
+	if c.pending == nil && r.hasOwner() && !c.refused &&
 		demand != r.replica.Room().CaptionDemandOf(demand.Node) {
 		c.pending = demandRequest(demand)
 		r.post(c.pending)
@@ -269,24 +260,14 @@ func (r *liveRoom) syncCaptions() {
 
 // orphanedDemands returns, on the owner node, the nodes that want captions but no longer follow it.
 func (r *liveRoom) orphanedDemands() (nodes []string) {
-	o, isLocal := r.owner.(*localOwner)
-	if !isLocal || !o.isSequencing() {
+	latest := r.core().Latest()
+	if latest == nil || r.ended {
 		return nil
 	}
-	for _, d := range o.latest.Room().CaptionDemands() {
-		if !o.hasNode(d.Node) {
+	for _, d := range latest.Room().CaptionDemands() {
+		if !r.isPeer(d.Node) {
 			nodes = append(nodes, d.Node)
 		}
 	}
 	return nodes
-}
-
-// hasNode reports whether a node, given by its nodeID, is the owner or one of its followers.
-func (o *localOwner) hasNode(id string) bool {
-	for p := range o.followers {
-		if id == nodeID(p) {
-			return true
-		}
-	}
-	return id == nodeID(o.room.rooms.self)
 }

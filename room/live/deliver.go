@@ -114,16 +114,7 @@ func (r *liveRoom) apply(o replica.Outcome) {
 			m.seat.client.LeftRoom(r.name, e.Reason)
 			r.remove(m)
 		case e.Kind == room.Left:
-			m.seat.client.LeftRoom(r.name, e.Reason)
-			if e.KeyChanged {
-				endForKeyChange(m.seat.client)
-			} else if e.Reason == room.Removed || e.Reason == room.Banned {
-				endForRemoval(m.seat.client, o.Entry.Command.Moderation)
-			}
-			r.remove(m)
-			if e.Reason != room.Departed {
-				r.afterUnlock(m.seat.client.Ended)
-			}
+			r.dismiss(m, e, o.Entry.Command.Moderation)
 		default:
 			m.updated(e.Participant)
 		}
@@ -135,6 +126,20 @@ func (r *liveRoom) apply(o replica.Outcome) {
 	case replica.Adopt:
 		r.applyAdoption(o)
 	default:
+	}
+}
+
+// dismiss removes a member who has not asked to leave. order is nil unless a moderation request is the cause.
+func (r *liveRoom) dismiss(m *member, left room.Event, order *room.ModerationRequest) {
+	m.seat.client.LeftRoom(r.name, left.Reason)
+	if left.KeyChanged {
+		endForKeyChange(m.seat.client)
+	} else if left.Reason == room.Removed || left.Reason == room.Banned {
+		endForRemoval(m.seat.client, order)
+	}
+	r.remove(m)
+	if left.Reason != room.Departed {
+		r.afterUnlock(m.seat.client.Ended)
 	}
 }
 

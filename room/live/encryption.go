@@ -1,7 +1,6 @@
 package live
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -67,10 +66,6 @@ func (s *Seat) ChangeKey(ctx context.Context, q room.KeyChangeRequest) error {
 	err := s.execute(ctx, replica.Command{Kind: replica.ChangeKey, KeyChange: &q}, nil)
 	if err == nil && rs.cfg.RetiredKeys != nil {
 		rs.cfg.RetiredKeys.Retire(ctx, name, q.KeyID, s.client.QuotaKey())
-	}
-	// An older owner names the kind of command that it does not know.
-	if refused, ok := errors.AsType[RefusedError](err); ok && bytes.Contains(refused, []byte(replica.ChangeKey)) {
-		return errOlderNode
 	}
 	return err
 }

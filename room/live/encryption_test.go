@@ -37,15 +37,11 @@ func TestKeyChangeNeedsCurrentNodesAndSurvivesFailover(t *testing.T) {
 			func() bool { claim, _ := follower.nodes.Directory.Known("tea"); return claim.Owner == owner.self })
 		ben, benID, err := joinWithKey(t, follower, "ben", "A")
 		require.NoError(t, err)
-		setGeneration := func(generation int) {
-			tea := owner.find("tea")
-			tea.do(func() { tea.owner.(*localOwner).followers[follower.self].generation = generation })
-		}
 		change := room.KeyChangeRequest{KeyID: "A", NewKeyID: "B", Commit: "commit", Recipients: []string{benID}}
 
-		setGeneration(replica.ChangeKey.Generation() - 1)
+		leave := followAs(owner, replica.ChangeKey.Generation()-1)
 		require.ErrorIs(t, ana.ChangeKey(t.Context(), change), errOlderNode)
-		setGeneration(replica.Generation)
+		leave()
 		require.NoError(t, ana.ChangeKey(t.Context(), change))
 
 		_ = owner.nodes.Close(t.Context())

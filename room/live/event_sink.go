@@ -25,7 +25,7 @@ type EventSink interface {
 
 // emit passes an outcome to the event sink if this node owns the room. The room must be locked.
 func (r *liveRoom) emit(o replica.Outcome) {
-	if r.rooms.cfg.EventSink == nil || r.owner == nil || !r.owner.isLocal() {
+	if r.rooms.cfg.EventSink == nil || !r.core().Owns() {
 		return
 	}
 	messages := o.Messages
@@ -66,21 +66,17 @@ func (rs *Rooms) FlushEvents(ctx context.Context, name string) (owner node.Proce
 
 // awaitCommitted waits until the room has an owner. If that is this node, it also waits for the current entries to
 // commit, because followers deliver an entry before the owner emits it.
-func (r *liveRoom) awaitCommitted(ctx context.Context) (owner node.Process, remote bool) {
+func (r *liveRoom) awaitCommitted(ctx context.Context) (node.Process, bool) {
 	var target uint64
 	for {
-		done := false
 		r.mu.Lock()
-		switch o := r.owner.(type) {
-		case *remoteOwner:
-			owner, remote, done = o.node, true, true
-		case *localOwner:
-			if o.takeover == nil {
-				target = cmp.Or(target, o.latest.Position().Index)
-				done = len(o.uncommitted) == 0 || o.uncommitted[0].Index > target
-			}
+		owner, done := r.core().Owner()
+		remote := done && owner != r.rooms.self
+		if latest := r.core().Latest(); latest != nil {
+			target = cmp.Or(target, latest.Position().Index)
+			done = r.replica.Position().Index >= target
 		}
-		done = done || r.ended
+		done = done || r.ended || r.core().IsStandby()
 		r.mu.Unlock()
 		if done || task.Sleep(ctx, commitPollInterval) != nil {
 			return owner, remote

@@ -10,6 +10,7 @@ import (
 	"hubbub/cluster/rpc"
 	"hubbub/room"
 	"hubbub/room/replica"
+	"hubbub/room/replication"
 )
 
 // kindExternal is the RPC that submits an external command to the owner node.
@@ -24,8 +25,6 @@ var ErrEmptyRoom = errors.New("room is empty")
 // errNotOwner means that the node cannot run an external command because it does not own the room.
 var errNotOwner = errors.New("another node owns the room")
 
-const errOlderRelease = UnavailableError("not supported: the room's owner node runs an older release")
-
 // externalCommand is a command from a non-participant. It is sent between nodes as JSON.
 type externalCommand struct {
 	Room    string          `json:"room"`
@@ -39,6 +38,7 @@ type externalResult struct {
 	Target  Person       `json:"about,omitzero"`
 	Time    int64        `json:"time,omitempty"` // Unix milliseconds
 	Message room.Message `json:"message,omitzero"`
+	Unsaved bool         `json:"unsaved,omitempty"`
 }
 
 // externalResponse is the response to kindExternal. At most one field is set.
@@ -114,13 +114,11 @@ func (rs *Rooms) executeOnOwner(ctx context.Context, a externalCommand) (externa
 		if here == nil {
 			return externalResult{}, ErrEmptyRoom
 		}
+		here.do(func() { here.step(replication.Invited{Wake: true}) }) // it may be the standby
 		return externalResult{}, errNotOwner
 	}
 	resp, err := rpc.Call[externalResponse](ctx, rs.nodes, claim.Owner, kindExternal, a)
-	remoteErr, refused := errors.AsType[*rpc.RemoteError](err)
 	switch {
-	case refused && remoteErr.Code == rpc.CodeUnknownKind:
-		return externalResult{}, errOlderRelease
 	case err != nil:
 		return externalResult{}, errNotOwner
 	case resp.Empty:
@@ -153,28 +151,28 @@ func (rs *Rooms) serveExternal(ctx context.Context, _ node.Process, a externalCo
 // executeExternal runs a command in a room that this node owns.
 func (r *liveRoom) executeExternal(ctx context.Context, a externalCommand) (result externalResult, err error) {
 	err = r.request(ctx, func() (*request, error) {
-		o, isLocal := r.owner.(*localOwner)
-		if !isLocal {
+		latest := r.core().Latest()
+		if latest == nil {
 			return nil, errNotOwner
 		}
 		c := a.Command
-		people := o.latest.Room().First(1)
+		people := latest.Room().First(1)
 		switch {
 		case len(people) == 0:
 			return nil, ErrEmptyRoom
 		case c.Kind == replica.Moderate && c.Moderation != nil:
 			order := *c.Moderation
-			if target, here := o.latest.Room().ByUser(a.User); here && a.User != "" {
+			if target, here := latest.Room().ByUser(a.User); here && a.User != "" {
 				order.Target = target.ID
 			}
 			// Older releases accept moderation commands only from a session in the room. Any session will do.
-			seat, _ := o.latest.Seat(people[0].ID)
+			seat, _ := latest.Seat(people[0].ID)
 			c.Moderation, c.Participant, c.Session = &order, people[0].ID, seat.Session
 		case c.Kind != replica.Announce && c.Kind != replica.Record && c.Kind != replica.StopRecording:
 			return nil, room.ErrInvalid
 		}
 		return &request{command: c, then: func(o replica.Outcome) {
-			result = externalResult{Target: moderationTarget(o), Time: o.Entry.Time}
+			result = externalResult{Target: moderationTarget(o), Time: o.Entry.Time, Unsaved: o.Unsaved}
 			if o.Repeated != nil {
 				result.Message = *o.Repeated
 			} else if len(o.Messages) > 0 {

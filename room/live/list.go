@@ -140,7 +140,7 @@ func (rs *Rooms) serveRooms(context.Context, node.Process, struct{}) (map[string
 
 // List returns the participant count of every non-empty room in the cluster, by name.
 func (rs *Rooms) List(ctx context.Context) map[string]int {
-	all := rs.sizes(func(*liveRoom) bool { return true })
+	all := rs.sizes(func(r *liveRoom) bool { return !r.isStandby() })
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
 	maps.Copy(all, rs.countRemote(ctx))
@@ -169,7 +169,7 @@ const speakingWithin = time.Second
 func (rs *Rooms) visitOwned(visit func(name string, model *room.Room, speaking []string)) {
 	for name, r := range rs.all() {
 		r.read(func(state *replica.Replica) {
-			if !r.ended && r.owner != nil && r.owner.isLocal() && state.Room().Len() > 0 {
+			if !r.ended && r.core().Owns() && state.Room().Len() > 0 {
 				visit(name, state.Room(), r.router.Speakers(speakingWithin))
 			}
 		})
@@ -189,11 +189,14 @@ func (rs *Rooms) sizes(include func(*liveRoom) bool) map[string]int {
 	return sizes
 }
 
-// Len counts the rooms on this node.
-func (rs *Rooms) Len() int {
-	rs.mu.Lock()
-	defer rs.mu.Unlock()
-	return len(rs.byName)
+// Len counts the rooms on this node, without those of which it is only the standby.
+func (rs *Rooms) Len() (n int) {
+	for _, r := range rs.all() {
+		if !r.isStandby() {
+			n++
+		}
+	}
+	return n
 }
 
 // Participants counts the local participants, including disconnected ones.

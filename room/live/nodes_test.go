@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
@@ -13,6 +14,7 @@ import (
 	"hubbub/cluster/node"
 	"hubbub/room"
 	"hubbub/room/replica"
+	"hubbub/room/replication"
 	"hubbub/sfu"
 	"hubbub/test/gossip"
 	"hubbub/test/simnet"
@@ -56,6 +58,15 @@ func openTea(t *testing.T, user string, nodes ...*Rooms) *testClient {
 			func() bool { claim, _ := rooms.nodes.Directory.Known("tea"); return claim.Owner == nodes[0].self })
 	}
 	return c
+}
+
+// followAs gives the room "tea" a follower of another generation, until leave is called.
+func followAs(owner *Rooms, generation int) (leave func()) {
+	tea, stream := owner.find("tea"), replication.Stream(owner.routes.next())
+	tea.complete(replication.Accepted{
+		Stream: stream, Peer: node.Process{Name: "older", Boot: "1"}, Hello: replication.Hello{Generation: generation},
+	})
+	return func() { tea.complete(replication.Closed{Stream: stream}) }
 }
 
 // say sends a message and returns its number.
@@ -109,27 +120,17 @@ func TestHandoverAndFailover(t *testing.T) {
 // The owner is paused, and then the handover fails.
 func TestCommandsAreBufferedDuringHandover(t *testing.T) {
 	inCluster(t, func(t *testing.T, c testCluster) {
-		nodes := c.start(t, "a", "b")
+		nodes := c.start(t, "a", "b", "c")
 		ana := openTea(t, "ana", nodes...)
 		enterTest(t, nodes[1], "tea", "ben")
-		r := nodes[0].find("tea")
-		r.do(func() {
-			o := r.owner.(*localOwner)
-			f, before := o.followers[nodes[1].self], o.latest.Position()
-			o.paused = true
-			announce := replica.Command{
-				Kind:  replica.Announce,
-				Join:  &replica.JoinParams{Request: room.JoinRequest{User: "bot", Name: "Bot"}},
-				Text:  "one",
-				Nonce: "1",
-			}
-			for range maxHeld + 1 {
-				o.receive(f, roomFrame{Command: &announce})
-			}
-			assert.Equal(t, before, o.latest.Position(), "the log has grown")
-			assert.Len(t, f.held, maxHeld)
-			o.resume()
-		})
+		enterTest(t, nodes[1], "tea", "bea")
+		cleo := enterTest(t, nodes[2], "tea", "cleo")
+		synctest.Wait()
+		c.Split(map[string]int{"b": 1})
+		go nodes[0].HandOver(t.Context())
+		synctest.Wait()
+		require.True(t, nodes[0].find("tea").isHandingOver())
+		assert.Equal(t, 1, cleo.say(t, "one"))
 		ana.hears(t, "one")
 	})
 }
@@ -194,15 +195,15 @@ func TestPartitionedRoomMerges(t *testing.T) {
 	}
 }
 
-func TestHoldersIncludeUnresponsiveNodes(t *testing.T) {
+func TestSurveyIncludesUnresponsiveNodes(t *testing.T) {
 	inCluster(t, func(t *testing.T, c testCluster) {
 		nodes := c.start(t, "a", "b")
 		first, second := nodes[0], nodes[1]
 		openTea(t, "ana", nodes...)
 		want := []node.Process{first.self}
-		assert.Equal(t, want, second.holders("tea", node.Process{}), "the other node reports the room")
-		assert.Empty(t, second.holders("coffee", node.Process{}), "the other node reports no such room")
+		assert.Equal(t, want, second.survey("tea", replication.Survey{}).Holders, "the other node reports the room")
+		assert.Empty(t, second.survey("coffee", replication.Survey{}).Holders, "the other node reports no such room")
 		c.Split(map[string]int{"a": 1})
-		assert.Equal(t, want, second.holders("coffee", node.Process{}), "while the other node is unresponsive")
+		assert.Equal(t, want, second.survey("coffee", replication.Survey{}).Silent, "while the other node is unresponsive")
 	})
 }

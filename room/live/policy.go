@@ -1,6 +1,8 @@
 package live
 
 import (
+	"cmp"
+
 	"hubbub/room"
 	"hubbub/room/replica"
 )
@@ -9,7 +11,7 @@ import (
 type Policy struct {
 	Persistent bool // hosts are assigned, never promoted automatically
 	Limit      int  // participants; 0: the server default
-	// Rules is the moderation state with which the room opens.
+	// Rules is the stored moderation state. The room opens with it, and adopts what is newer than its own.
 	Rules room.Rules
 	// ListenLink is set if a persistent room has a public listen link, and ShowSpeakers if that names who is speaking.
 	ListenLink, ShowSpeakers bool
@@ -51,19 +53,23 @@ func (rs *Rooms) Configure(name string) {
 
 // configure applies the current policy if this node is the owner. The room must be locked.
 func (r *liveRoom) configure() {
-	o, isLocal := r.owner.(*localOwner)
-	if r.ended || !isLocal || !o.isSequencing() {
+	latest := r.core().Latest()
+	if r.ended || latest == nil {
 		return
 	}
 	settings, policy := r.rooms.policy(r.name)
-	if settings != o.latest.Settings() {
+	if missing := policy.Rules.RestrictionsSince(latest.Room().Rules()); !missing.Empty() {
+		// They were stored on another side of a partition.
+		r.post(&request{command: replica.Command{Kind: replica.Adopt, Diverged: &replica.Diverged{Rules: missing}}})
+	}
+	if settings != latest.Settings() {
 		r.post(&request{command: replica.Command{Kind: replica.Configure, Settings: &settings}})
 	}
-	r.configureBroadcast(o.latest.Room().Broadcast(), policy)
-	if quality := policy.Rules.Quality; policy.Persistent && quality != o.latest.Room().ChosenQuality() {
+	r.configureBroadcast(latest.Room().Broadcast(), policy)
+	if quality := policy.Rules.Quality; policy.Persistent && quality != latest.Room().ChosenQuality() {
 		r.post(&request{command: replica.Command{Kind: replica.SetQuality, Quality: quality}})
 	}
-	if speech := policy.Rules.Speech; policy.Persistent && speech != o.latest.Room().Info().Speech {
+	if speech := policy.Rules.Speech; policy.Persistent && speech != latest.Room().Info().Speech {
 		r.post(&request{command: replica.Command{Kind: replica.SetSpeech, Speech: speech}})
 	}
 }
@@ -76,10 +82,10 @@ func (rs *Rooms) ApplyOverride(name string, override room.RoleOverride) (owned b
 		return false
 	}
 	r.do(func() {
-		if o, isLocal := r.owner.(*localOwner); isLocal && !r.ended && o.isNeeded() {
+		if r.core().Owns() && !r.ended && r.replica != nil {
 			owned = true
 			if override.Origin == "" && override.State == room.StateUnbanned { // also unban the user's address
-				rules := o.latest.Room().Rules()
+				rules := cmp.Or(r.core().Latest(), r.replica).Room().Rules()
 				for _, d := range rules.Decisions {
 					if d.User == override.User {
 						override.Origin = rules.OriginWith(d)

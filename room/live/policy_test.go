@@ -39,12 +39,11 @@ func TestPersistentRoomAppliesPolicy(t *testing.T) {
 	require.Equal(t, room.Host, p.Role, "the room is no longer persistent")
 	require.NoError(t, try("cleo"))
 
-	tea := rooms.find("tea")
-	tea.do(func() { tea.owner.(*localOwner).paused = true })
 	policy = Policy{Persistent: true, Limit: 2}
+	policy.Rules.Mutes = []room.Decision{{User: "cleo", State: room.StateServerMuted, Time: at}}
 	rooms.Configure("tea")
-	tea.do(tea.owner.(*localOwner).resume)
-	require.ErrorIs(t, try("dora"), room.ErrFull, "the policy changed during a failed handover")
+	require.ErrorIs(t, try("dora"), room.ErrFull)
+	require.True(t, rooms.FindUser("tea", "cleo").ServerMuted, "a stored decision that the live room has missed")
 	require.True(t, rooms.ApplyOverride("tea",
 		room.RoleOverride{Decision: room.Decision{User: "ana", State: room.StateBanned, Time: time.Now()}}))
 	require.Empty(t, ana.Room())

@@ -2,7 +2,6 @@ package live
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"hubbub/room"
@@ -18,11 +17,7 @@ func (s *Seat) SetQuality(ctx context.Context, quality int, admin bool) error {
 	if p.Role != room.Host && !admin {
 		return fmt.Errorf("%w: only hosts can set the audio quality", room.ErrForbidden)
 	}
-	err = s.execute(ctx, replica.Command{Kind: replica.SetQuality, Quality: quality}, nil)
-	if _, refused := errors.AsType[RefusedError](err); refused {
-		return errOlderRelease // current releases never reject this command
-	}
-	return err
+	return s.execute(ctx, replica.Command{Kind: replica.SetQuality, Quality: quality}, nil)
 }
 
 // qualityOf returns a room's audio bitrate as known locally. The room may be empty.

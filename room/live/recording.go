@@ -43,11 +43,11 @@ const maxStartDelay = 2 * time.Second
 // syncRecording opens or closes the audio tap to match the room's recording state. The room must be locked.
 func (r *liveRoom) syncRecording() {
 	var now room.Recording
-	if r.replica != nil && !r.ended {
+	if r.isActive() {
 		now = r.replica.Room().Recording()
 	}
 	following := r.recorded.following
-	r.recorded.following = r.replica != nil
+	r.recorded.following = r.isActive()
 	if now.ID == r.recorded.ID {
 		return
 	}
@@ -59,15 +59,15 @@ func (r *liveRoom) syncRecording() {
 	if r.recorded.ID != "" {
 		r.recorded.tap.Close()
 		reason := Stopped
-		if r.ended {
+		if !r.isActive() {
 			reason = Elsewhere
-			if r.owner != nil && r.owner.isLocal() {
+			if r.core().Owns() {
 				reason = Emptied
 			}
 		}
 		recorder.End(r.recorded.Recording, reason)
 	}
-	r.recorded = recorded{Recording: now, following: r.replica != nil}
+	r.recorded = recorded{Recording: now, following: r.isActive()}
 	if now.ID != "" {
 		if following && time.Since(now.Since) <= maxStartDelay {
 			now.Since = time.Now()

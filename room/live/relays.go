@@ -1,13 +1,12 @@
 package live
 
 import (
-	"context"
+	"cmp"
 	"encoding/binary"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"hubbub/cluster/link"
 	"hubbub/cluster/node"
 	"hubbub/room/replica"
 	"hubbub/sfu"
@@ -28,7 +27,7 @@ type relays struct {
 // relay connects the room's router on this node with the router on another node.
 type relay struct {
 	media      *sfu.Relay
-	route      *route              // for incoming packets
+	route      uint32              // for incoming packets
 	registered map[string]struct{} // participants whose media is accepted from the other node
 }
 
@@ -37,19 +36,16 @@ func (rl *relays) areClosing() bool { return len(rl.closing) > 0 }
 // open starts relaying with a follower that listens on route number. It returns the local route number, or 0 on
 // failure.
 func (rl *relays) open(p node.Process, number uint32) uint32 {
-	rt := rl.room.rooms.routes.add()
+	rt := rl.room.rooms.routes.next()
 	if !rl.attach(p, rt, number) {
 		return 0
 	}
-	return rt.number
+	rl.rerouteAll()
+	return rt
 }
 
 // openToOwner starts relaying with the owner, which replaces any previous owner as the media source.
-func (rl *relays) openToOwner(p node.Process, rt *route, number uint32) {
-	if rl.room.ended {
-		rl.room.rooms.routes.remove(rt)
-		return
-	}
+func (rl *relays) openToOwner(p node.Process, rt, number uint32) {
 	if !rl.attach(p, rt, number) {
 		return
 	}
@@ -74,7 +70,7 @@ func (rl *relays) openToOwner(p node.Process, rt *route, number uint32) {
 const maxRelayedVideos = 256
 
 // attach creates a relay to a node, replacing any existing one. It sends to route number and receives on rt.
-func (rl *relays) attach(p node.Process, rt *route, number uint32) bool {
+func (rl *relays) attach(p node.Process, rt, number uint32) bool {
 	rs := rl.room.rooms
 	media, err := rl.room.router.AttachRelay(sfu.RelayConfig{
 		Streams: rs.cfg.Slots, VideoStreams: maxRelayedVideos * min(rs.cfg.VideoSlots, 1),
@@ -83,11 +79,10 @@ func (rl *relays) attach(p node.Process, rt *route, number uint32) bool {
 	})
 	if err != nil {
 		rs.log.Error("failed to attach media relay", "room", rl.room.name, "node", p.Name, "err", err)
-		rs.routes.remove(rt)
 		return false
 	}
 	added := &relay{media: media, route: rt, registered: make(map[string]struct{})}
-	rt.media.Store(media)
+	rs.routes.byNumber.Store(rt, media)
 	if rl.byNode == nil {
 		rl.byNode, rl.closing = make(map[node.Process]*relay), make(map[*relay]struct{})
 	}
@@ -116,7 +111,7 @@ func (rl *relays) inherit(added, before *relay, participant string) {
 }
 
 func (rl *relays) end(old *relay) {
-	rl.room.rooms.routes.remove(old.route)
+	rl.room.rooms.routes.byNumber.CompareAndDelete(old.route, old.media)
 	old.media.Close()
 }
 
@@ -151,9 +146,9 @@ func (rl *relays) closeAll() {
 
 // closeOthers closes a new owner's relays to nodes that do not follow it. Live nodes get relayOverlap, since they may
 // be about to follow. The previous owner, for example, still carries the media of participants who just moved off it.
-func (rl *relays) closeOthers(o *localOwner) {
+func (rl *relays) closeOthers() {
 	for p, old := range rl.byNode {
-		if o.followers[p] != nil {
+		if rl.room.isPeer(nodeID(p)) {
 			continue
 		}
 		if _, alive := rl.room.rooms.nodes.Find(p); !alive {
@@ -161,7 +156,7 @@ func (rl *relays) closeOthers(o *localOwner) {
 			continue
 		}
 		rl.room.after(relayOverlap, func() {
-			if !o.ended && o.followers[p] == nil && rl.byNode[p] == old {
+			if rl.room.core().Owns() && !rl.room.isPeer(nodeID(p)) && rl.byNode[p] == old {
 				rl.close(p)
 			}
 		})
@@ -175,7 +170,7 @@ func (rl *relays) relayFor(participant string) *relay {
 	if !seated || len(seat.Sources) == 0 || seat.Process == rl.room.rooms.self {
 		return nil
 	}
-	if rl.room.owner != nil && rl.room.owner.isLocal() {
+	if rl.room.core().Owns() {
 		return rl.byNode[seat.Process]
 	}
 	for _, toOwner := range rl.byNode {
@@ -259,59 +254,28 @@ func (l *relay) unregister(participant string) {
 	}
 }
 
-// kindRoom is the kind of the streams from followers to owners.
-const kindRoom = "room"
-
-// ServeStream implements cluster.Rooms.
-func (rs *Rooms) ServeStream(_ context.Context, stream *link.Stream) {
-	if stream.Kind() == kindRoom {
-		rs.serveFollower(stream)
-	}
-}
-
 // ReceiveDatagram implements cluster.Rooms. A datagram is a route number followed by a media packet.
 func (rs *Rooms) ReceiveDatagram(_ node.Process, b []byte) {
 	if len(b) < routeHeader {
 		return
 	}
-	if rt := rs.routes.find(binary.BigEndian.Uint32(b)); rt != nil {
-		if media := rt.media.Load(); media != nil {
-			media.Receive(b[routeHeader:])
-		}
+	if media, found := rs.routes.byNumber.Load(binary.BigEndian.Uint32(b)); found {
+		media.(*sfu.Relay).Receive(b[routeHeader:])
 	}
 }
 
 // routeHeader is the length of a route's number, in bytes.
 const routeHeader = 4
 
-// route receives one room's media from one node.
-type route struct {
-	number uint32
-	media  atomic.Pointer[sfu.Relay]
-}
-
 // routes maps the number in a datagram, which this node assigned to the sender, to its relay. It is safe for concurrent
 // use.
 type routes struct {
-	byNumber sync.Map // of uint32 to *route
+	byNumber sync.Map // of uint32 to *sfu.Relay
 	last     atomic.Uint32
 }
 
-func (t *routes) add() *route {
-	rt := &route{number: t.last.Add(1)}
-	t.byNumber.Store(rt.number, rt)
-	return rt
-}
-
-func (t *routes) find(number uint32) *route {
-	rt, ok := t.byNumber.Load(number)
-	if !ok {
-		return nil
-	}
-	return rt.(*route)
-}
-
-func (t *routes) remove(rt *route) { t.byNumber.Delete(rt.number) }
+// next returns an unused number, which also serves to identify streams.
+func (t *routes) next() uint32 { return cmp.Or(t.last.Add(1), t.last.Add(1)) }
 
 // routeSender returns a function, not safe for concurrent use, that sends media to a route on another node. The link
 // counts dropped packets.

@@ -2,12 +2,11 @@ package live
 
 import (
 	"context"
-	"maps"
-	"slices"
 	"time"
 
 	"hubbub/cluster/node"
 	"hubbub/room/replica"
+	"hubbub/room/replication"
 )
 
 // requestTimeout limits the wait for the owner node. It outlasts a failover.
@@ -92,7 +91,10 @@ func (r *liveRoom) request(ctx context.Context, prepare func() (*request, error)
 		return err
 	case <-ctx.Done():
 	}
-	r.do(func() { r.requests.take(q.command.Request) })
+	r.do(func() {
+		r.requests.take(q.command.Request)
+		r.step(replication.Cancel{Request: q.command.Request})
+	})
 	select {
 	case err := <-q.result:
 		return err
@@ -104,29 +106,17 @@ func (r *liveRoom) request(ctx context.Context, prepare func() (*request, error)
 // post submits a request now, or once there is an owner, without waiting for the outcome. The room must be locked.
 func (r *liveRoom) post(q *request) {
 	r.requests.add(q, r.rooms.self)
-	if r.owner == nil {
-		return
-	}
 	completed := false
 	defer func() {
 		if !completed {
-			r.requests.take(q.command.Request) // so that the next owner does not panic as well
+			r.requests.take(q.command.Request)
 		}
 	}()
-	r.owner.submit(q.command)
+	r.step(replication.Submit{Command: &q.command})
 	completed = true
 }
 
 // postFor submits a command for a local participant.
 func (r *liveRoom) postFor(participant, session string, kind replica.Kind) {
 	r.post(&request{command: replica.Command{Kind: kind, Participant: participant, Session: session}})
-}
-
-// resubmit sends the pending requests to a new owner. Commands are idempotent.
-func (r *liveRoom) resubmit() {
-	for _, number := range slices.Sorted(maps.Keys(r.requests.byNumber)) {
-		if q := r.requests.byNumber[number]; q != nil {
-			r.owner.submit(q.command)
-		}
-	}
 }

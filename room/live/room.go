@@ -5,7 +5,6 @@ import (
 	"sync"
 	"time"
 
-	"hubbub/cluster/link"
 	"hubbub/internal/quota"
 	"hubbub/room"
 	"hubbub/room/replica"
@@ -23,9 +22,10 @@ type liveRoom struct {
 	name   string
 	rooms  *Rooms
 	opener quota.Key // charged for the room's permit on this node
+	permit *quota.Pool
 
 	mu sync.Mutex
-	// replica is the state delivered to local participants; nil until the owner is located.
+	// replica is that of the core: the state delivered to local participants. It is nil until the owner is located.
 	replica   *replica.Replica
 	members   map[string]*member // local participants by ID
 	unbatched map[string]*member // members whose clients do not accept batches
@@ -35,10 +35,7 @@ type liveRoom struct {
 	snapshot  snapshot
 	memory    reservation
 
-	owner        owner         // nil while no owner is known
-	ownerChanged chan struct{} // closed and replaced by setOwner
-	stream       *link.Stream  // to the last remote owner
-	arriving     int           // nodes about to follow this one
+	replication replicating
 
 	router   *sfu.Router
 	relays   relays
@@ -52,43 +49,35 @@ type liveRoom struct {
 	deferred []func() // run before the lock is released
 	unlocked []func() // run in order after the lock is released
 	ended    bool
-	done     chan struct{} // closed when ended
 }
 
-// newRoom creates a room and starts locating its owner.
-func (rs *Rooms) newRoom(name string, opener quota.Key) *liveRoom {
+func (rs *Rooms) newRoom(name string, opener quota.Key, permit *quota.Pool) *liveRoom {
 	r := &liveRoom{
-		name:         name,
-		rooms:        rs,
-		opener:       opener,
-		router:       rs.cfg.SFU.NewRouter(),
-		members:      make(map[string]*member),
-		unbatched:    make(map[string]*member),
-		memory:       reservation{pool: rs.memory, key: opener},
-		ownerChanged: make(chan struct{}),
-		done:         make(chan struct{}),
+		name:      name,
+		rooms:     rs,
+		opener:    opener,
+		permit:    permit,
+		router:    rs.cfg.SFU.NewRouter(),
+		members:   make(map[string]*member),
+		unbatched: make(map[string]*member),
+		memory:    reservation{pool: rs.memory, key: opener},
 	}
 	r.relays.room = r
-	if rs.nodes.IsStandalone() {
-		r.replica = r.newReplica()
-		r.becomeOwner(1)
-	} else {
-		rs.cfg.Tasks.Loop(rs.ctx, func() { (&supervisor{liveRoom: r, wait: minLocateBackoff}).run() })
-	}
+	r.startCore()
 	return r
 }
 
-func (r *liveRoom) newReplica() *replica.Replica {
+func (r *liveRoom) newReplica(now time.Time) *replica.Replica {
 	settings, policy := r.rooms.policy(r.name)
 	cfg := replica.Config{
 		Limit: settings.Limit, Grace: r.rooms.cfg.Grace, Guests: settings.Guests, Quality: r.rooms.cfg.Quality,
-		History: roomHistory, HistoryBytes: roomHistoryBytes,
+		History: roomHistory, HistoryBytes: roomHistoryBytes, Standalone: r.rooms.nodes.IsStandalone(),
 	}
 	if policy.Rules.Empty() && !policy.ListenLink {
-		return replica.New(r.name, time.Now(), cfg)
+		return replica.New(r.name, now, cfg)
 	}
 	return replica.Restore(replica.Snapshot{Config: cfg, Model: room.Snapshot{
-		Name: r.name, CreatedAt: time.UnixMilli(time.Now().UnixMilli()), Rules: policy.Rules,
+		Name: r.name, CreatedAt: time.UnixMilli(now.UnixMilli()), Rules: policy.Rules,
 		Broadcast: room.Broadcast{StoredLink: policy.ListenLink, StoredSpeakers: policy.ShowSpeakers},
 	}})
 }
@@ -116,14 +105,12 @@ func (r *liveRoom) locked(f func()) []func() {
 	if r.replica != nil {
 		r.router.SetBitrateCap(r.replica.Room().BitrateCap())
 	}
-	for len(r.deferred) > 0 {
-		next := r.deferred[0]
-		r.deferred = r.deferred[1:]
-		next()
-	}
+	r.runDeferred()
 	r.syncBroadcast()
 	r.syncCaptions()
-	r.endIfUnused()
+	for r.reportUse() {
+		r.runDeferred()
+	}
 	r.syncRecording()
 	r.syncTranscription()
 	if r.snapshot.replica != r.replica {
@@ -133,6 +120,14 @@ func (r *liveRoom) locked(f func()) []func() {
 	r.unlocked = nil
 	completed = true
 	return rest
+}
+
+func (r *liveRoom) runDeferred() {
+	for len(r.deferred) > 0 {
+		next := r.deferred[0]
+		r.deferred = r.deferred[1:]
+		next()
+	}
 }
 
 // read calls f with the replica, if any. f must not retain it.
@@ -160,40 +155,23 @@ func (r *liveRoom) later(f func()) { r.deferred = append(r.deferred, f) }
 // afterUnlock calls f once the room is unlocked.
 func (r *liveRoom) afterUnlock(f func()) { r.unlocked = append(r.unlocked, f) }
 
-// endIfUnused ends the room on this node if it has no local or joining participants and no other node depends on it.
-func (r *liveRoom) endIfUnused() {
-	if r.ended || len(r.members) > 0 || r.requests.len() > 0 ||
-		r.arriving > 0 || r.broadcasting.audience != nil || r.draining > 0 || r.relays.areClosing() {
-		return
-	}
-	if o, isLocal := r.owner.(*localOwner); isLocal && o.isNeeded() {
-		return
-	}
-	r.end()
+// isInUse reports whether the room has local or joining participants, listeners or media.
+func (r *liveRoom) isInUse() bool {
+	return len(r.members) > 0 || r.requests.len() > 0 || r.broadcasting.audience != nil || r.draining > 0 ||
+		r.relays.areClosing()
 }
+
+// isActive reports whether the room has a state here that is more than a standby's.
+func (r *liveRoom) isActive() bool { return r.replica != nil && !r.ended && !r.core().IsStandby() }
 
 func (r *liveRoom) end() {
 	r.endUtterances()
 	r.ended = true
 	r.chargeMemory()
-	close(r.done)
-	o, isLocal := r.owner.(*localOwner)
-	if isLocal {
-		o.end()
-	}
-	switch {
-	case r.rooms.nodes.IsStandalone():
-	case isLocal:
-		// Release before a new room of the same name can open here, since that one needs its own claim.
-		r.rooms.nodes.Directory.Release(r.name)
-	default:
-		r.rooms.nodes.Directory.Forget(r.name)
-	}
-	if r.stream != nil {
-		r.stream.Close()
-	}
+	r.stopCore()
 	r.relays.closeAll()
 	r.rooms.drop(r)
+	r.rooms.release(r.name)
 	r.afterUnlock(r.router.Close)
 }
 
@@ -210,7 +188,13 @@ func isClosed(done <-chan struct{}) bool {
 func (r *liveRoom) isOwn() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.owner != nil && r.owner.isLocal()
+	return !r.ended && r.core().Owns()
+}
+
+func (r *liveRoom) isStandby() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.core().IsStandby()
 }
 
 // seats returns the local seats.

@@ -1,17 +1,8 @@
 // Package live runs the rooms of this node. It connects each room's model to its media router and its connected
 // participants. [Rooms] is the registry, and a [Seat] is one session's handle to it.
 //
-// Every node with participants in a room holds a full replica. One of them, the owner node, is the leader and sequences
-// all commands; the others follow it.
-//
-// Commit: the owner delivers an entry to its own participants once a follower has acknowledged it, or after 250 ms, so
-// delivered events survive the owner's death.
-//
-// Failover: the first follower to ask takes over and fetches missing log entries from the other followers. Pending
-// commands are resubmitted, and are idempotent.
-//
-// Partition: when it heals, one of the two owners steps down and merges its diverged state into the other's room.
-// Participants keep their IDs.
+// Every node with participants in a room holds a full replica. One of them, the owner node, sequences all commands; the
+// others follow it. Package replication decides all of that, and this one does its I/O.
 //
 // Media takes the same path as commands: each follower has one relay to the owner, with as many audio streams as a
 // client has slots.
@@ -82,7 +73,7 @@ type Config struct {
 
 // Rooms holds the rooms that this node owns or has participants in.
 //
-// It is safe for concurrent use. Lock order: room, Seat, Rooms. No lock is held during network I/O.
+// It is safe for concurrent use. Lock order: room, Seat, Rooms, directory. No lock is held during network I/O.
 type Rooms struct {
 	cfg    Config
 	ctx    context.Context
@@ -92,6 +83,8 @@ type Rooms struct {
 	routes routes
 	memory *quota.Pool // bytes that rooms use beyond freeMemory
 	limit  atomic.Int64
+	// unsavedRemnants counts the remnants with something that no other node has.
+	unsavedRemnants atomic.Int64
 
 	noMediaLog rate.Sometimes // rate limited, since clients can trigger the warning
 
@@ -100,6 +93,9 @@ type Rooms struct {
 	mu      sync.Mutex
 	byName  map[string]*liveRoom
 	permits *quota.Pool // maxRooms in total; each room is charged to its creator
+	// standbys is like permits, for rooms that were opened at another node's invitation.
+	standbys *quota.Pool
+	flushing map[string]int // by room; see release
 
 	tracker *occupancy.Tracker
 }
@@ -109,7 +105,8 @@ func New(ctx context.Context, cfg Config) *Rooms {
 	rs := &Rooms{
 		cfg: cfg, ctx: ctx, nodes: cfg.Nodes, self: cfg.Nodes.Self(), log: cfg.Log,
 		memory: quota.NewPool(roomsMemory), noMediaLog: rate.Sometimes{First: 100, Interval: time.Second},
-		byName: make(map[string]*liveRoom), permits: quota.NewPool(maxRooms),
+		flushing: make(map[string]int),
+		byName:   make(map[string]*liveRoom), permits: quota.NewPool(maxRooms), standbys: quota.NewPool(2 * maxRooms),
 	}
 	rs.limit.Store(int64(cfg.Limit))
 	rs.tracker = occupancy.New(
@@ -118,6 +115,7 @@ func New(ctx context.Context, cfg Config) *Rooms {
 	rpc.Handle(cfg.Nodes, kindRoster, rs.serveRoster)
 	rpc.Handle(cfg.Nodes, kindRooms, rs.serveRooms)
 	rpc.Handle(cfg.Nodes, kindReplica, rs.serveReplica)
+	rpc.Handle(cfg.Nodes, kindInvite, rs.serveInvite)
 	rpc.Handle(cfg.Nodes, kindExternal, rs.serveExternal)
 	rpc.Handle(cfg.Nodes, kindInspect, rs.serveInspect)
 	rpc.Handle(cfg.Nodes, kindBroadcastKeys, rs.serveBroadcastKeys)
@@ -126,8 +124,17 @@ func New(ctx context.Context, cfg Config) *Rooms {
 
 // Close closes all media routers. Config.Tasks must have finished.
 func (rs *Rooms) Close() {
+	unsaved := rs.unsavedRemnants.Load()
 	for _, r := range rs.all() {
 		r.router.Close()
+		r.read(func(*replica.Replica) {
+			if r.core().HasUnsaved() {
+				unsaved++
+			}
+		})
+	}
+	if unsaved > 0 {
+		rs.log.Error("stopping with room messages or restrictions that no other node has", "rooms", unsaved)
 	}
 }
 
@@ -204,15 +211,19 @@ func (rs *Rooms) find(name string) *liveRoom {
 // open returns the named room, creating it if necessary. A new room holds one permit of the opener's quota until it
 // ends.
 func (rs *Rooms) open(name string, opener quota.Key) (*liveRoom, error) {
+	return rs.openFrom(rs.permits, name, opener)
+}
+
+func (rs *Rooms) openFrom(permits *quota.Pool, name string, opener quota.Key) (*liveRoom, error) {
 	rs.mu.Lock()
 	defer rs.mu.Unlock()
 	if r := rs.byName[name]; r != nil {
 		return r, nil
 	}
-	if !rs.permits.Acquire(opener, 1) {
+	if !permits.Acquire(opener, 1) {
 		return nil, UnavailableError("room quota exceeded on this node")
 	}
-	r := rs.newRoom(name, opener)
+	r := rs.newRoom(name, opener, permits)
 	rs.byName[name] = r
 	return r, nil
 }
@@ -223,7 +234,7 @@ func (rs *Rooms) drop(r *liveRoom) {
 	defer rs.mu.Unlock()
 	if rs.byName[r.name] == r {
 		delete(rs.byName, r.name)
-		rs.permits.Release(r.opener, 1)
+		r.permit.Release(r.opener, 1)
 	}
 }
 

@@ -2,6 +2,7 @@ package live
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"fmt"
 	"log/slog"
@@ -75,13 +76,17 @@ func openMedia(t testing.TB) *sfu.SFU {
 
 func newRoomsOf(t testing.TB, nodes *cluster.Nodes, media *sfu.SFU) *Rooms {
 	t.Helper()
+	return newRoomsWith(t.Context(), t, Config{Nodes: nodes, SFU: media, Grace: time.Minute, Encoder: textEncoder{}})
+}
+
+// newRoomsWith completes a configuration. The Rooms run until ctx ends.
+func newRoomsWith(ctx context.Context, t testing.TB, cfg Config) *Rooms {
+	t.Helper()
 	log := slog.New(slog.DiscardHandler)
 	guard := task.NewGuard(log, prometheus.NewCounter(prometheus.CounterOpts{Name: "panics"}))
 	tasks := task.NewGroup(guard)
-	rooms := New(t.Context(), Config{
-		Nodes: nodes, SFU: media, Slots: 2, Grace: time.Minute, Guests: true,
-		Encoder: textEncoder{}, Tasks: tasks, Guard: guard, Log: log,
-	})
+	cfg.Slots, cfg.Guests, cfg.Tasks, cfg.Guard, cfg.Log = 2, true, tasks, guard, log
+	rooms := New(ctx, cfg)
 	t.Cleanup(func() {
 		tasks.Wait()
 		rooms.Close()

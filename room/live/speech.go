@@ -2,7 +2,6 @@ package live
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"hubbub/room"
@@ -26,11 +25,7 @@ func (s *Seat) SetSpeech(ctx context.Context, admin bool, change func(room.Speec
 	if info.Encrypted && speech.Vocabulary != "" {
 		return fmt.Errorf("a vocabulary is %w", room.ErrNeedsPlaintext)
 	}
-	err = s.execute(ctx, replica.Command{Kind: replica.SetSpeech, Speech: speech}, nil)
-	if _, refused := errors.AsType[RefusedError](err); refused {
-		return errOlderRelease // current releases never reject this command
-	}
-	return err
+	return s.execute(ctx, replica.Command{Kind: replica.SetSpeech, Speech: speech}, nil)
 }
 
 // LanguageOf returns the language that a participant speaks according to the local replica, or "".

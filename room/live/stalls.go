@@ -47,10 +47,9 @@ func (r *liveRoom) watchStalls() {
 // stallChanges returns the corrections that the replica needs, by participant.
 func (r *liveRoom) stallChanges() (changes map[string]bool, hasMedia bool) {
 	changes = make(map[string]bool)
-	o, isOwner := r.owner.(*localOwner)
-	suspended := isOwner && !o.replicatesStalls()
+	suspended := !r.replicatesStalls()
 	if suspended {
-		for _, p := range o.latest.Room().Participants() {
+		for _, p := range r.replica.Room().Participants() {
 			if p.Stalled && len(changes) < maxStalls {
 				changes[p.ID] = false
 			}
@@ -79,7 +78,9 @@ func (m *member) isStalled(before bool) bool {
 
 // replicatesStalls reports whether all followers know stalls. An older one could become the owner, or take over a
 // participant, and would never end their stall.
-func (o *localOwner) replicatesStalls() bool { return !o.hasFollowerBefore(replica.Stall.Generation()) }
+func (r *liveRoom) replicatesStalls() bool {
+	return !r.core().HasFollowerBefore(replica.Stall.Generation())
+}
 
 func beginsStall(c replica.Command) bool {
 	return c.Kind == replica.Stall && slices.Contains(slices.Collect(maps.Values(c.Stalls)), true)

@@ -48,13 +48,7 @@ func TestOlderFollowerEndsStalls(t *testing.T) {
 		enterTest(t, follower, "tea", "ben")
 		require.NoError(t, stall(t, owner, "ben"))
 
-		tea := owner.find("tea")
-		tea.do(func() {
-			o := tea.owner.(*localOwner)
-			f := o.followers[follower.self]
-			f.generation = replica.Stall.Generation() - 1
-			o.welcome(f)
-		})
+		followAs(owner, replica.Stall.Generation()-1)
 		wait.Until(t, "the stall has ended", func() bool { return !owner.FindUser("tea", "ben").Stalled })
 		require.Error(t, stall(t, owner, "ben"))
 		require.Len(t, follower.participants("tea"), 2)

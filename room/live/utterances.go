@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"hubbub/room/replication"
 )
 
 // utteranceTTL is how long a node remembers an utterance. One that is unresolved by then shows as a gap.
@@ -80,8 +82,8 @@ func (r *liveRoom) endUtterances() {
 
 // repeatUtterances sends the recent utterances on a new stream between the owner node and a follower, because either
 // may have missed some during a failover.
-func (r *liveRoom) repeatUtterances(write func(roomFrame)) {
+func (r *liveRoom) repeatUtterances(to replication.Stream) {
 	for _, u := range r.recentUtterances() {
-		write(roomFrame{Caption: &u.Caption})
+		r.write(to, roomFrame{Caption: &u.Caption})
 	}
 }

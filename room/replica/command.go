@@ -8,76 +8,14 @@ import (
 	"hubbub/room"
 )
 
-// Kind is the kind of a Command.
-type Kind string
-
-// Command kinds, each with the fields it uses. A session's command fails with ErrNotSeated unless the session holds the
-// participant's seat.
-const (
-	Join           Kind = "join"       // a session joins, or takes over its user's participant: Join
-	Leave          Kind = "leave"      // a session's participant leaves
-	Disconnect     Kind = "disconnect" // a session's connection broke
-	Return         Kind = "return"     // a session is connected, although its participant is Reconnecting
-	Renew          Kind = "renew"      // a session refreshed its token: Join.Request
-	Update         Kind = "update"     // a participant's own change: Change
-	Publish        Kind = "publish"    // a session's media changed: Sources
-	Chat           Kind = "chat"       // a message: Text, Nonce
-	Moderate       Kind = "moderate"   // a moderation request: Moderation
-	Trim           Kind = "forget"     // old messages and entries are evicted to save memory: Keep
-	Expire         Kind = "expire"     // the owner removes participants whose grace period has ended
-	DisconnectNode Kind = "lose"       // the owner disconnects all participants of a node: Lost
-	Adopt          Kind = "adopt"      // a node merges the state of a diverged replica: Diverged
-	Configure      Kind = "configure"  // the room's settings changed: Settings
-	Override       Kind = "rule"       // a moderation decision from outside the room: Override
-	SetQuality     Kind = "tune"       // the audio bitrate changed: Quality
-	Announce       Kind = "announce"   // a message from outside: User and Name in Join.Request, Text, Nonce
-
-	Restrict Kind = "restrict" // a participant's restriction changed: Restriction
-
-	Record        Kind = "record"         // a recording begins: Recording
-	StopRecording Kind = "stop_recording" // it ends: the ID of Recording
-
-	RotateKeys Kind = "rotate_keys" // a participant of an encrypted room starts a key epoch: Keys
-	Broadcast  Kind = "broadcast"   // the stream keys, the listen link or the listeners changed: Broadcast
-
-	Captions  Kind = "captions" // a node's demand for captions changed: Captions
-	SetSpeech Kind = "speech"   // the language or the vocabulary changed: Speech
-
-	ChangeKey Kind = "change_key" // a host replaces the key of an encrypted room: KeyChange
-
-	Stall Kind = "stall" // the media packets of participants have stopped or resumed: Stalls
-)
-
-// Generation is the version of the command set. An older node would reject an entry of an unknown kind, so it is sent a
-// snapshot instead.
-const Generation = 7
-
-// Generation returns the generation that introduced the kind.
-func (k Kind) Generation() int {
-	switch k {
-	case SetQuality, Announce, Record, StopRecording:
-		return 1
-	case Broadcast, RotateKeys:
-		return 2
-	case Captions:
-		return 3
-	case ChangeKey:
-		return 4
-	case SetSpeech:
-		return speechGeneration
-	case Stall:
-		return 7
-	default:
-		return 0
-	}
-}
-
 // Command is submitted to the owner node by a node with participants in the room. Fields that its Kind does not use are
 // zero.
 type Command struct {
 	Kind    Kind         `json:"kind"`
 	Request uint64       `json:"request,omitempty"` // assigned by the submitting node
 	From    node.Process `json:"from"`
+	// Seed, if set, becomes that of the entry, so that two owners that both get the command generate the same IDs.
+	Seed []byte `json:"seed,omitempty"`
 
 	Session     string `json:"session,omitempty"`
 	Participant string `json:"participant,omitempty"`
@@ -205,12 +143,11 @@ type Seat struct {
 	// Sources are the participant's tracks by kind ("microphone", "camera" and so on), in the order
 	// of its m-lines. Never modify the slice: snapshots share it.
 	Sources []string `json:"sources,omitempty"`
-	// earlier lists the client's previous sessions that held or requested this seat, newest first. It is not
-	// serialized. Never modify the slice.
-	earlier []string
+	// Earlier lists the sessions that this one resumes, newest first. Earlier releases drop it. Never modify the slice.
+	Earlier []string `json:"earlier,omitempty"`
 }
 
-// maxEarlier limits Seat.earlier.
+// maxEarlier limits Seat.Earlier.
 const maxEarlier = 8
 
 func (s Seat) equal(other Seat) bool {
@@ -233,4 +170,6 @@ type Outcome struct {
 	// is the original message.
 	Messages []room.Message
 	Repeated *room.Message
+	// Unsaved means that the node is in a cluster, and that no other node has confirmed the entry.
+	Unsaved bool
 }

@@ -168,14 +168,14 @@ func (r *Replica) join(e *Entry) (Outcome, error) {
 	}
 	seat, seated := r.seats[before.ID]
 	var o Outcome
-	var earlier []string
+	earlier := in.Resumes
 	var err error
 	if here && seated && (seat.Session == c.Session || slices.Contains(in.Resumes, seat.Session)) {
 		if seat.Media && seat.Process != c.From && !in.Media {
 			return Outcome{}, ErrMediaElsewhere
 		}
 		o, err = r.resume(e, before.ID)
-		earlier = slices.Concat(in.Resumes[:slices.Index(in.Resumes, seat.Session)+1], seat.earlier)
+		earlier = slices.Concat(in.Resumes[:slices.Index(in.Resumes, seat.Session)+1], seat.Earlier)
 	} else {
 		request := in.Request
 		request.Muted = in.Muted != nil && *in.Muted
@@ -185,7 +185,7 @@ func (r *Replica) join(e *Entry) (Outcome, error) {
 		return Outcome{}, err
 	}
 	taken := Seat{Process: c.From, Session: c.Session, Media: in.Media, Sources: in.Sources}
-	taken.earlier = earlier[:min(len(earlier), maxEarlier)]
+	taken.Earlier = earlier[:min(len(earlier), maxEarlier)]
 	if in.KeepsMedia && seated {
 		taken.Media, taken.Sources = seat.Media, seat.Sources
 	}
@@ -199,11 +199,11 @@ func (r *Replica) join(e *Entry) (Outcome, error) {
 // isSuperseded reports whether a join comes from a connection that the client has already replaced. It would steal the
 // seat from the newer connection and end it permanently.
 func (r *Replica) isSuperseded(c *Command) bool {
-	if c.Join == nil || len(c.Join.Resumes) == 0 {
+	if c.Join == nil {
 		return false
 	}
 	p, _ := r.model.ByUser(c.Join.Request.User)
-	return slices.Contains(r.seats[p.ID].earlier, c.Session)
+	return slices.Contains(r.seats[p.ID].Earlier, c.Session)
 }
 
 func (r *Replica) resume(e *Entry, id string) (Outcome, error) {

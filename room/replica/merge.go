@@ -1,111 +1,261 @@
 package replica
 
 import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
 	"hubbub/cluster/node"
 	"hubbub/room"
 )
 
-// Diverged is the state that one side of a network partition has and the other lacks: one node's participants, messages
-// and moderation decisions. It is merged into the surviving replica when the partition heals.
-type Diverged struct {
-	Members  []DivergedMember       `json:"members"`
-	Messages []room.MessageSnapshot `json:"messages"`
-	Rules    room.Rules             `json:"rules"`
-	Version  int                    `json:"version"`
-	Merges   int                    `json:"merges,omitempty"`
-	// KeyChange is this side's last one, if the other side has another key.
-	KeyChange *room.KeyChange `json:"keyChange,omitempty"`
+// Merge returns the state of a room whose two replicas have diverged, as if one had applied the commands of both by the
+// rules of their kinds. own is the owner's, and present reports whether a node is the owner or follows it. Merging a
+// state that own already contains changes only the version and the position, so a merge can be repeated.
+//
+// If the two were opened separately, the older room prevails: see subordinate.
+func Merge(own, other Snapshot, epoch uint64, writer string, present func(node.Process) bool) Snapshot {
+	m := merger{a: own, b: other, present: present}
+	if !own.Model.CreatedAt.Equal(other.Model.CreatedAt) {
+		// A room without participants has ended.
+		if len(other.Seats) > 0 && (len(own.Seats) == 0 || other.Model.CreatedAt.Before(own.Model.CreatedAt)) {
+			m.a, m.b = other, own
+		}
+		m.b, m.separate = subordinate(m.b, m.a), true
+	}
+	m.out = Snapshot{Config: own.Config, Model: m.a.Model, Seats: make(map[string]Seat)}
+	m.out.Position = Position{epoch, max(own.Position.Index, other.Position.Index) + 1, writer}
+	// Skip a version, so that the clients of both sides see a gap.
+	m.out.Model.Version = max(own.Model.Version, other.Model.Version) + 2
+	m.stamps()
+	m.rules()
+	m.broadcast(own.Model)
+	m.encryption()
+	m.participants()
+	m.messages()
+	m.out.Model.Merges = max(own.Model.Merges, other.Model.Merges)
+	if own.Model.Merges != other.Model.Merges || m.renumbers(own.Model) || m.renumbers(other.Model) {
+		m.out.Model.Merges++
+	}
+	merged := Restore(m.out)
+	merged.model.Settle()
+	merged.stamps.trim(merged.model.Len())
+	return merged.Snapshot()
 }
 
-// DivergedMember is a participant with their seat.
-type DivergedMember struct {
-	Member room.MemberSnapshot `json:"member"`
-	Seat   Seat                `json:"seat"`
+// merger merges b into a.
+type merger struct {
+	a, b, out Snapshot
+	present   func(node.Process) bool
+	separate  bool   // b was opened without a's state
+	key       string // ID of the merged room's encryption key
 }
 
-// Empty reports whether there is nothing to merge into a replica at the given version.
-func (m *Diverged) Empty(version int) bool {
-	return len(m.Members) == 0 && len(m.Messages) == 0 && m.Rules.Empty() && m.KeyChange == nil &&
-		m.Version <= version
+// subordinate reduces a room that was opened without the state of an older one to what newcomers could have brought
+// there: themselves, their messages, and restrictions that affect nobody in the older room.
+func subordinate(s, older Snapshot) Snapshot {
+	if len(s.Seats) == 0 {
+		return Snapshot{}
+	}
+	var inside []string
+	for _, m := range older.Model.Members {
+		inside = append(inside, m.Participant.User)
+	}
+	restrictions := func(all []room.Decision) []room.Decision {
+		return slices.DeleteFunc(slices.Clone(all), func(d room.Decision) bool {
+			return d.State == room.StateUnrestricted || d.State == room.StateUnbanned || slices.Contains(inside, d.User)
+		})
+	}
+	had := s.Model.Rules
+	rules := room.Rules{Decisions: restrictions(had.Decisions), Mutes: restrictions(had.Mutes)}
+	if had.Locked && !older.Model.Rules.Locked {
+		rules.Locked, rules.LockedAt = true, had.LockedAt
+		rules.Inside = slices.Compact(slices.Sorted(slices.Values(slices.Concat(inside, had.Inside))))
+	}
+	members := slices.Clone(s.Model.Members)
+	for i, m := range members {
+		if older.Config.Guests && m.Granted == "" && m.Participant.Role == room.Host {
+			members[i].Participant.Role = room.Speaker
+		}
+	}
+	door := doorOf(older.Model.Rules)
+	messages := slices.DeleteFunc(slices.Clone(s.Model.Messages), func(m room.MessageSnapshot) bool {
+		return !slices.Contains(inside, m.Message.User) && door.Admissible(room.JoinRequest{User: m.Message.User}) != nil
+	})
+	s.Model = room.Snapshot{
+		Members: members, Messages: messages, Rules: rules, Broadcast: room.Broadcast{Streams: s.Model.Broadcast.Streams},
+	}
+	s.Stamps = Stamps{Clock: s.Stamps.Clock, Users: maps.Clone(s.Stamps.Users)}
+	for user, t := range s.Stamps.Users {
+		t.Written[fieldRole], t.Written[fieldMadeHost], t.Written[fieldExpelled] = -1, 0, 0
+		s.Stamps.Users[user] = t
+	}
+	return s
 }
 
-// DivergedFrom returns the state that r has and other lacks. It includes only the participants of one node, even those
-// that differ just in connection state.
-func (r *Replica) DivergedFrom(of node.Process, other *Replica) Diverged {
-	mine, theirs := r.model.Export(), other.model.Export()
-	diverged := Diverged{Version: mine.Version, Merges: mine.Merges}
-	for _, m := range mine.Members {
-		seat := r.seats[m.Participant.ID]
-		if seat.Process != of {
-			continue
-		}
-		known, here := other.model.Participant(m.Participant.ID)
-		if !here || !other.seats[m.Participant.ID].equal(seat) || known.State != m.Participant.State {
-			diverged.Members = append(diverged.Members, DivergedMember{Member: m, Seat: seat})
-		}
-	}
-	seen := make(map[string]struct{}, len(theirs.Messages))
-	for _, m := range theirs.Messages {
-		seen[m.Message.ID] = struct{}{}
-	}
-	for _, m := range mine.Messages {
-		// Messages older than all of the other side's were evicted there, not missed.
-		old := len(theirs.Messages) > 0 && m.Message.Seq < theirs.Messages[0].Message.Seq
-		if _, known := seen[m.Message.ID]; !known && !old {
-			diverged.Messages = append(diverged.Messages, m)
-		}
-	}
-	diverged.Rules = mine.Rules.Since(theirs.Rules)
-	if c := mine.KeyChange; c != nil && other.model.CheckKey(c.KeyID) != nil {
-		diverged.KeyChange = c
-	}
-	return diverged
+// doorOf returns an empty room that decides who may join under some rules.
+func doorOf(rules room.Rules) *room.Room {
+	return room.Restore(room.Snapshot{Rules: rules}, room.Config{})
 }
 
-// adopt merges diverged state. A participant with a newer connection here keeps that seat, and the other seat is
-// reported as vacated.
-func (r *Replica) adopt(e *Entry) Outcome {
-	var o Outcome
-	diverged := e.Command.Diverged
-	if diverged == nil {
-		return o
+func (m *merger) stamps() {
+	s := Stamps{
+		Clock: max(m.a.Stamps.Clock, m.b.Stamps.Clock) + 1, Users: make(map[string]Trail), Room: make(map[string]Stamp),
 	}
-	// Skip a version so that all clients see a gap: both sides may have reached the same version through different
-	// events.
-	r.model.BumpVersion(diverged.Version + 2)
-	r.model.CountMerge(diverged.Merges)
-	o.Events = append(o.Events, r.model.AdoptRules(e.now(), diverged.Rules)...)
-	o.Events = append(o.Events, r.model.AdoptKeyChange(diverged.KeyChange)...)
-	e.KeyChanged = r.model.Info().KeyChange != nil
-	r.unseat(&o)
-	for _, m := range diverged.Members {
-		if seatedAs, ok := r.sessions[m.Seat.Session]; ok && seatedAs != m.Member.Participant.ID {
-			continue
-		}
-		if r.isNewer(m.Member.Participant.ID, m.Seat) {
-			o.vacate(m.Member.Participant.ID, m.Seat)
-			continue
-		}
-		p, taken, events := r.model.Adopt(e.now(), m.Member)
-		if !taken {
-			o.vacate(m.Member.Participant.ID, m.Seat)
-			continue
-		}
-		o.Events = append(o.Events, events...)
-		r.assignSeat(p.ID, m.Seat)
-	}
-	for _, m := range diverged.Messages {
-		if message, added := r.model.AdoptMessage(m); added {
-			o.Messages = append(o.Messages, message)
+	for _, side := range []Stamps{m.a.Stamps, m.b.Stamps} {
+		for key, at := range side.Room {
+			s.Room[key] = max(s.Room[key], at)
 		}
 	}
-	return o
+	m.out.Stamps = s
 }
 
-// isNewer reports whether a participant resumed elsewhere while their node was partitioned, and so is active under a
-// session other than the offered one.
-func (r *Replica) isNewer(participant string, offered Seat) bool {
-	seat, seated := r.seats[participant]
-	p, _ := r.model.Participant(participant)
-	return seated && seat.Session != offered.Session && p.State == room.Active
+// written returns when a side last set a value that has last changed at the given time.
+func written(s *Snapshot, key string, changed time.Time) Stamp {
+	return max(s.Stamps.Room[key], stampOf(changed))
+}
+
+func (m *merger) rules() {
+	a, b, out := m.a.Model.Rules, m.b.Model.Rules, &m.out.Model.Rules
+	if written(&m.b, invitingKey, b.InvitingAt) > written(&m.a, invitingKey, a.InvitingAt) {
+		out.Inviting, out.InvitingAt = b.Inviting, b.InvitingAt
+	}
+	if written(&m.b, qualityKey, b.QualityAt) > written(&m.a, qualityKey, a.QualityAt) {
+		out.Quality, out.QualityAt = b.Quality, b.QualityAt
+	}
+	if written(&m.b, speechKey, b.SpeechAt) > written(&m.a, speechKey, a.SpeechAt) {
+		out.Speech, out.SpeechAt = b.Speech, b.SpeechAt
+	}
+	out.Decisions = room.MergeDecisions(withoutLifted(a.Decisions, &m.b), withoutLifted(b.Decisions, &m.a))
+	out.Mutes = room.MergeDecisions(a.Mutes, b.Mutes)
+	m.lock(out)
+}
+
+// withoutLifted omits the bans that another side has lifted since, whatever it has decided afterwards.
+func withoutLifted(decisions []room.Decision, other *Snapshot) []room.Decision {
+	return slices.DeleteFunc(slices.Clone(decisions), func(d room.Decision) bool {
+		isSame := func(o room.Decision) bool { return o.User == d.User && o.Origin == d.Origin && o.Time.After(d.Time) }
+		return d.State == room.StateBanned && other.Stamps.Room[unbannedPrefix+d.User+d.Origin] > stampOf(d.Time) &&
+			slices.ContainsFunc(other.Model.Rules.Decisions, isSame)
+	})
+}
+
+// lock takes the earliest lock that the other side has not lifted afterwards.
+func (m *merger) lock(out *room.Rules) {
+	a, b := &m.a, &m.b
+	if b.Model.Rules.LockedAt.Before(a.Model.Rules.LockedAt) {
+		a, b = b, a
+	}
+	holds := func(s, other *Snapshot) bool {
+		unlocked := other.Stamps.Room[unlockKey]
+		if rules := other.Model.Rules; !rules.Locked {
+			unlocked = max(unlocked, stampOf(rules.LockedAt))
+		}
+		return s.Model.Rules.Locked && written(s, lockKey, s.Model.Rules.LockedAt) >= unlocked
+	}
+	from := b.Model.Rules
+	switch {
+	case holds(a, b):
+		from = a.Model.Rules
+	case !holds(b, a) && !a.Model.Rules.Locked:
+		from.Locked, from.Inside = false, nil
+	}
+	out.Locked, out.LockedAt = from.Locked, from.LockedAt
+	out.Inside = slices.DeleteFunc(slices.Clone(from.Inside), func(user string) bool {
+		expelled := max(a.Stamps.Users[user].Written[fieldExpelled], b.Stamps.Users[user].Written[fieldExpelled])
+		return expelled >= stampOf(from.LockedAt) && !isAdmittedAgain(a, b, user, expelled, from.LockedAt)
+	})
+}
+
+// isAdmittedAgain reports whether a user who was expelled has come back before the lock, within the same millisecond.
+func isAdmittedAgain(a, b *Snapshot, user string, expelled Stamp, lockedAt time.Time) bool {
+	return slices.ContainsFunc([]*Snapshot{a, b}, func(s *Snapshot) bool {
+		return s.Stamps.Users[user].Written[fieldExpelled] == expelled && s.Model.Rules.LockedAt.Equal(lockedAt) &&
+			slices.Contains(s.Model.Rules.Inside, user)
+	})
+}
+
+// broadcast keeps the keys and the recording that neither side has ended. Nodes announce their listeners and caption
+// viewers to the owner, whose state is own.
+func (m *merger) broadcast(own room.Snapshot) {
+	stamps, out := m.out.Stamps.Room, &m.out.Model
+	out.Broadcast, out.CaptionDemands, out.Recording = own.Broadcast, own.CaptionDemands, room.Recording{}
+	out.Broadcast.Keys, out.Broadcast.Streams = nil, nil
+	for _, side := range []*Snapshot{&m.a, &m.b} {
+		if r := side.Model.Recording; out.Recording.ID == "" && stamps[stoppedPrefix+r.ID] == 0 {
+			out.Recording = r
+		}
+		for _, k := range side.Model.Broadcast.Keys {
+			keys := out.Broadcast.Keys
+			switch i := slices.IndexFunc(keys, func(known room.BroadcastKey) bool { return known.ID == k.ID }); {
+			case stamps[revokedPrefix+k.ID] > side.Stamps.Room[addedPrefix+k.ID]:
+			case i < 0:
+				out.Broadcast.Keys = append(keys, k)
+			case m.b.Stamps.Room[speakersKey] > m.a.Stamps.Room[speakersKey]:
+				keys[i].ShowSpeakers = k.ShowSpeakers
+			}
+		}
+		for _, s := range side.Model.Broadcast.Streams {
+			if !slices.Contains(out.Broadcast.Streams, s) {
+				out.Broadcast.Streams = append(out.Broadcast.Streams, s)
+			}
+		}
+	}
+}
+
+func keyOf(s room.Snapshot) string {
+	if len(s.Members) == 0 {
+		return ""
+	}
+	return s.Members[0].KeyID
+}
+
+// encryption keeps a's key, unless b has replaced it.
+func (m *merger) encryption() {
+	a, b, out := m.a.Model, m.b.Model, &m.out.Model
+	if len(a.Members) == 0 {
+		a, b = b, a
+	}
+	model := room.Restore(room.Snapshot{Members: a.Members, KeyChange: a.KeyChange}, room.Config{})
+	model.AdoptKeyChange(b.KeyChange)
+	m.key, out.KeyChange, out.Keys = keyOf(a), model.Info().KeyChange, a.Keys
+	if c := out.KeyChange; c != nil && slices.Contains(c.Retired, m.key) {
+		m.key = c.KeyID
+	}
+	if keyOf(b) == m.key && (b.Keys.Epoch > a.Keys.Epoch || keyOf(a) != m.key) {
+		out.Keys = b.Keys
+	}
+	if m.key != "" {
+		out.Recording, out.Broadcast.Keys = room.Recording{}, nil
+	}
+}
+
+// messages keeps the numbers of the longer history, and appends what only the other one has.
+func (m *merger) messages() {
+	a, b := m.a.Model, m.b.Model
+	if b.Seq > a.Seq {
+		a, b = b, a
+	}
+	model := room.Restore(room.Snapshot{Members: m.out.Model.Members, Messages: a.Messages, Seq: a.Seq},
+		room.Config{History: m.out.Config.History, HistoryBytes: m.out.Config.HistoryBytes})
+	for _, message := range b.Messages {
+		evicted := len(a.Messages) > 0 && a.Messages[0].Message.Seq > 1 &&
+			!message.Message.Time.After(a.Messages[0].Message.Time)
+		if !evicted && (!m.separate || keyOf(b) == m.key) {
+			model.AdoptMessage(message)
+		}
+	}
+	merged := model.Export()
+	m.out.Model.Messages, m.out.Model.Seq = merged.Messages, merged.Seq
+}
+
+// renumbers reports whether the merged history does not continue that of one side.
+func (m *merger) renumbers(side room.Snapshot) bool {
+	merged := m.out.Model.Messages
+	return slices.ContainsFunc(side.Messages, func(s room.MessageSnapshot) bool {
+		i, found := slices.BinarySearchFunc(merged, s.Message.Seq,
+			func(m room.MessageSnapshot, seq int) int { return cmp.Compare(m.Message.Seq, seq) })
+		return !found || merged[i].Message.ID != s.Message.ID
+	})
 }

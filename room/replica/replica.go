@@ -29,13 +29,15 @@ type Config struct {
 	HistoryBytes int  `json:"historyBytes,omitempty"`
 	Guests       bool `json:"guests"`            // see room.Config
 	Quality      int  `json:"quality,omitempty"` // see room.Config
+	// Standalone means that the room has no other replica, so it keeps no Stamps.
+	Standalone bool `json:"-"`
 }
 
 // Replica is one node's copy of a room: the model, the seats and the tail of the log.
 //
 // Only the owner node orders commands, with [Replica.Sequence]. Followers [Replica.Apply] the resulting entries. An
 // entry carries its timestamp and random seed, so all replicas get the same roster, versions, sequence numbers and IDs.
-// On failover, the replica with the latest [Position] wins.
+// Replicas that have diverged are joined by [Merge].
 //
 // A Replica is not safe for concurrent use.
 type Replica struct {
@@ -44,6 +46,7 @@ type Replica struct {
 	seats    map[string]Seat   // by participant
 	sessions map[string]string // participant by session
 	position Position
+	stamps   Stamps
 	log      ring
 	ids      idSource
 }
@@ -106,7 +109,7 @@ func (r *Replica) BySession(session string) (room.Participant, bool) {
 // Sequence applies a command and appends it to the log. Only the owner may call it, with its boot ID as writer and a
 // fresh random seed. On error nothing changes.
 func (r *Replica) Sequence(epoch uint64, writer string, now time.Time, seed [32]byte, c Command) (Outcome, error) {
-	// Apply cannot check this, because snapshots omit Seat.earlier.
+	// Apply cannot check this, because the snapshots of earlier releases omit Seat.Earlier.
 	if c.Kind == Join && r.isSuperseded(&c) {
 		return Outcome{}, ErrSuperseded
 	}
@@ -118,8 +121,9 @@ func (r *Replica) Sequence(epoch uint64, writer string, now time.Time, seed [32]
 		Time:     now.UnixMilli(), Command: c,
 	}
 	e.SkipsTimedOut = r.model.HasTimedOut() || c.Join != nil && c.Join.Request.Restriction == room.InTimeout
-	if c.Kind == Join || c.Kind == Chat || c.Kind == Announce || c.Kind == Adopt {
-		e.Seed = seed[:]
+	if c.Kind.NeedsSeed() {
+		copy(seed[:], c.Seed)
+		e.Seed, e.Command.Seed = seed[:], nil
 	}
 	return r.run(e)
 }
@@ -135,13 +139,21 @@ func (r *Replica) Apply(e Entry) (Outcome, error) {
 }
 
 func (r *Replica) run(e Entry) (Outcome, error) {
+	declared, known := kinds[e.Command.Kind]
+	if !known {
+		return Outcome{}, fmt.Errorf("command %q: %w", e.Command.Kind, room.ErrInvalid)
+	}
 	r.ids.seed(e.Seed)
+	w := r.beginWrite(&e.Command)
 	o, err := r.execute(&e)
 	if err != nil {
 		return Outcome{}, err
 	}
 	o.Entry = e
 	r.unseat(&o)
+	if !r.cfg.Standalone {
+		w.finish(&o, declared)
+	}
 	r.position = e.Position
 	r.log.add(e)
 	return o, nil

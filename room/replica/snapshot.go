@@ -13,18 +13,22 @@ type Snapshot struct {
 	Model    room.Snapshot   `json:"model"`
 	Seats    map[string]Seat `json:"seats"`
 	Position Position        `json:"position"`
+	Stamps   Stamps          `json:"stamps,omitzero"`
 }
 
 // Snapshot returns the replica's state. The two share immutable data.
 func (r *Replica) Snapshot() Snapshot {
-	return Snapshot{Config: r.cfg, Model: r.model.Export(), Seats: maps.Clone(r.seats), Position: r.position}
+	return Snapshot{
+		Config: r.cfg, Model: r.model.Export(), Seats: maps.Clone(r.seats), Position: r.position,
+		Stamps: r.stamps.clone(),
+	}
 }
 
 // Restore creates a replica from a snapshot, with an empty log.
 func Restore(s Snapshot) *Replica {
 	r := empty(s.Config)
 	r.model = room.Restore(s.Model, r.modelConfig())
-	r.position = s.Position
+	r.position, r.stamps = s.Position, s.Stamps.clone()
 	for id, seat := range s.Seats {
 		r.assignSeat(id, seat)
 	}

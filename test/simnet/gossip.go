@@ -6,6 +6,7 @@ import (
 	"errors"
 	"net"
 	"net/netip"
+	"os"
 	"time"
 
 	"github.com/hashicorp/memberlist"
@@ -47,19 +48,15 @@ type transport struct {
 	closed  chan struct{}
 }
 
-// reach returns the node at an address, or nil if there is none or it is partitioned away.
+// reach returns the node at an address, or nil if there is none.
 func (t *transport) reach(address string) *transport {
 	to, err := netip.ParseAddrPort(address)
 	if err != nil {
 		return nil
 	}
 	t.network.mu.Lock()
-	other := t.network.gossip[to.Port()]
-	t.network.mu.Unlock()
-	if other == nil || t.network.Partitioned(t.name, other.name) {
-		return nil
-	}
-	return other
+	defer t.network.mu.Unlock()
+	return t.network.gossip[to.Port()]
 }
 
 func (t *transport) FinalAdvertiseAddr(string, int) (net.IP, int, error) {
@@ -73,10 +70,14 @@ func (t *transport) WriteTo(b []byte, address string) (time.Time, error) {
 func (t *transport) WriteToAddress(b []byte, a memberlist.Address) (time.Time, error) {
 	now := time.Now()
 	if to := t.reach(a.Addr); to != nil {
-		select {
-		case to.packets <- &memberlist.Packet{Buf: bytes.Clone(b), From: net.UDPAddrFromAddrPort(t.at), Timestamp: now}:
-		default: // lost
-		}
+		packet := &memberlist.Packet{Buf: bytes.Clone(b), From: net.UDPAddrFromAddrPort(t.at)}
+		t.network.carry(t.name, to.name, func() {
+			packet.Timestamp = time.Now()
+			select {
+			case to.packets <- packet:
+			default: // lost
+			}
+		})
 	}
 	return now, nil
 }
@@ -90,16 +91,46 @@ func (t *transport) DialAddressTimeout(a memberlist.Address, timeout time.Durati
 	if to == nil {
 		return nil, errors.New("no way there")
 	}
+	if !t.await(to, timeout) {
+		return nil, os.ErrDeadlineExceeded
+	}
 	near, far := net.Pipe()
 	select {
-	case to.streams <- far:
+	case to.streams <- stream{far, to, t}:
 		context.AfterFunc(t.ctx, func() { _ = near.Close() })
-		return near, nil
+		return stream{near, t, to}, nil
 	case <-to.closed:
 	case <-t.ctx.Done():
 	case <-time.After(timeout):
 	}
 	return nil, errors.New("nobody answers")
+}
+
+// retransmitInterval is how often a held TCP connection tries again.
+const retransmitInterval = 250 * time.Millisecond
+
+// await waits until TCP gets through to another node, and reports whether it did in time.
+func (t *transport) await(to *transport, timeout time.Duration) bool {
+	for deadline := time.Now().Add(timeout); t.network.isHeld(t.name, to.name); time.Sleep(retransmitInterval) {
+		if time.Now().After(deadline) || t.ctx.Err() != nil {
+			return false
+		}
+	}
+	return true
+}
+
+// stream is a TCP connection, which a partition holds up.
+type stream struct {
+	net.Conn
+
+	from, to *transport
+}
+
+func (s stream) Write(b []byte) (int, error) {
+	if !s.from.await(s.to, lingering/2) {
+		return 0, os.ErrDeadlineExceeded
+	}
+	return s.Conn.Write(b)
 }
 
 func (t *transport) PacketCh() <-chan *memberlist.Packet { return t.packets }

@@ -79,4 +79,13 @@ func TestWebhooksEndARoomThatReopensAtOnce(t *testing.T) {
 	for room, isOpen := range open {
 		require.False(t, isOpen, "%s has not ended", room)
 	}
+	// The visits of a room do not overlap, so each is one life of the room.
+	visit := []string{"room.began", "participant.joined", "message.created", "participant.left", "room.ended"}
+	byRoom := make(map[string][]string)
+	for _, e := range r.events() {
+		byRoom[e.Data.Room] = append(byRoom[e.Data.Room], e.Type)
+	}
+	for room, got := range byRoom {
+		require.Equal(t, slices.Repeat(visit, visits), got, room)
+	}
 }

@@ -1,0 +1,81 @@
+package live
+
+import (
+	"context"
+	"time"
+
+	"hubbub/cluster/link"
+	"hubbub/cluster/rpc"
+	"hubbub/internal/quota"
+	"hubbub/internal/task"
+	"hubbub/room/replica"
+	"hubbub/room/replication"
+)
+
+// kindRemnant is the kind of a stream that carries one replica.Snapshot to the owner node, and back whether it was
+// merged. It exists since node.Merging.
+const kindRemnant = "remnant"
+
+// remnantInterval is how often a node checks whether the room of a remnant has an owner.
+const remnantInterval = time.Second
+
+// keepRemnant holds the last state of a room that has ended here, until an owner of the same room has merged it or
+// replication.RemnantTTL has passed. It does not block.
+func (rs *Rooms) keepRemnant(name string, payer quota.Key, remnant replication.Remnant) {
+	size := freeMemory + replica.Restore(remnant.State).Size()
+	if rs.ctx.Err() != nil || !rs.memory.Acquire(payer, size) {
+		rs.log.Warn("dropping the state of a room that another node may continue", "room", name)
+		return
+	}
+	var unsaved int64
+	if remnant.Unsaved {
+		unsaved = 1
+	}
+	rs.unsavedRemnants.Add(unsaved)
+	rs.cfg.Tasks.Go(func() {
+		defer rs.memory.Release(payer, size)
+		ctx, cancel := context.WithTimeout(rs.ctx, replication.RemnantTTL)
+		defer cancel()
+		for task.Sleep(ctx, remnantInterval) == nil && !rs.offerRemnant(ctx, &remnant.State) {
+			continue
+		}
+		if rs.ctx.Err() == nil { // otherwise Close reports it
+			rs.unsavedRemnants.Add(-unsaved)
+		}
+	})
+}
+
+func (rs *Rooms) offerRemnant(ctx context.Context, state *replica.Snapshot) (merged bool) {
+	claim, known := rs.nodes.Directory.Known(state.Model.Name)
+	if !known || claim.Owner == rs.self {
+		return known && rs.recoverRemnant(*state)
+	}
+	ctx, cancel := context.WithTimeout(ctx, attachTimeout)
+	defer cancel()
+	a, err := rpc.Call[replicaResponse](ctx, rs.nodes, claim.Owner, kindReplica, replicaRequest{Room: claim.Room})
+	if err != nil || a.Created != state.Model.CreatedAt.UnixMilli() {
+		return false
+	}
+	stream, err := rs.nodes.Links.Open(ctx, claim.Owner, kindRemnant)
+	if err != nil {
+		return false
+	}
+	defer stream.Close()
+	defer context.AfterFunc(ctx, stream.Close)()
+	writeFrame(state, stream)
+	merged, _ = readFrame[bool](stream) // false after an error
+	return merged
+}
+
+func (rs *Rooms) serveRemnant(stream *link.Stream) {
+	if state, err := readFrame[replica.Snapshot](stream); err == nil {
+		writeFrame(rs.recoverRemnant(state), stream)
+	}
+}
+
+func (rs *Rooms) recoverRemnant(state replica.Snapshot) (merged bool) {
+	if r := rs.find(state.Model.Name); r != nil {
+		r.complete(replication.Recovered{State: state, Merged: &merged})
+	}
+	return merged
+}

@@ -1,0 +1,157 @@
+package replication
+
+import (
+	"hubbub/cluster/ownership"
+	"hubbub/room/replica"
+)
+
+// upstream is a follower's stream to the owner.
+type upstream struct {
+	stream     Stream
+	claim      ownership.Claim
+	welcomed   bool
+	generation int    // the owner's, once welcomed
+	status     Status // as last sent
+}
+
+func (c *Core) status() Status {
+	if c.bridge != nil && c.due(c.wakeUntil) {
+		c.bridge = nil
+	}
+	return Status{Idle: !c.isBusy(), Leaving: c.draining, Bridge: c.bridge}
+}
+
+// follow begins a stream to the owner. The replica does not change until the owner has accounted for it.
+func (c *Core) follow(stream Stream, claim ownership.Claim) {
+	if c.leader != nil {
+		c.leader.stop()
+	}
+	c.upstream = &upstream{stream: stream, claim: claim, status: c.status()}
+	hello := Hello{
+		Status: c.upstream.status, Room: c.cfg.Room, Epoch: claim.Epoch, Position: c.position(), Route: uint32(stream),
+		Generation: replica.Generation,
+	}
+	if c.replica != nil && (c.spare || c.isStale()) {
+		hello.Spare = c.replica.Room().Info().CreatedAt.UnixMilli()
+	}
+	if hello.Idle {
+		c.cfg.Emit(CloseRelay{})
+	}
+	c.send(stream, Frame{Hello: &hello})
+	c.checkClaim()
+}
+
+// sendStatus tells the owner of a change, and reports whether there was one.
+func (c *Core) sendStatus() bool {
+	u := c.upstream
+	if u == nil || !u.welcomed {
+		return false
+	}
+	now := c.status()
+	c.spare = now.Idle
+	if now == u.status || u.generation < mergingGeneration {
+		return false
+	}
+	if now.Idle && !u.status.Idle {
+		c.cfg.Emit(CloseRelay{})
+	}
+	u.status = now
+	c.send(u.stream, Frame{Status: &now})
+	return true
+}
+
+// leaveUpstream closes the stream to the owner, if there is one.
+func (c *Core) leaveUpstream() {
+	u := c.upstream
+	if u == nil {
+		return
+	}
+	c.upstream = nil
+	c.cfg.Emit(Close{u.stream})
+	if u.welcomed {
+		c.holdUntil = c.now.Add(c.cfg.Grace)
+		c.search.restart(c.now)
+	} else {
+		c.search.backOff(c.now)
+	}
+}
+
+func (c *Core) loseUpstream() {
+	u := c.upstream
+	if c.leaveUpstream(); u.welcomed {
+		c.search.lost = u.claim
+	}
+}
+
+// receive handles a frame from the owner.
+func (c *Core) receive(frame *Frame) {
+	u := c.upstream
+	switch {
+	case frame.Refused != "":
+		c.leaveUpstream()
+	case frame.Moved != nil:
+		c.cfg.Emit(Learn{*frame.Moved})
+		c.leaveUpstream()
+	case frame.Dismissed && c.isBusy():
+		c.leaveUpstream()
+	case frame.Dismissed:
+		if c.replica != nil && c.replica.Room().Len() == 0 {
+			c.leaveRemnant(false)
+		}
+		c.end()
+	case frame.Want != nil && c.replica != nil:
+		want := *frame.Want
+		if c.corrupt {
+			want = replica.Position{}
+		}
+		c.send(u.stream, Frame{CatchUp: catchUpFrom(c.replica, want, 0)}) // the owner does not send its generation
+	case frame.Welcome != nil:
+		c.welcome(frame.Welcome)
+	case frame.Entry != nil && u.welcomed:
+		c.apply(*frame.Entry, true)
+	case frame.Reject != nil:
+		c.reject(Rejected{Request: frame.Reject.Request, Encoded: frame.Reject.Error})
+	}
+}
+
+// apply delivers an entry. If that fails, the replica has diverged, and the next stream merges it.
+func (c *Core) apply(e replica.Entry, acknowledge bool) bool {
+	outcome, err := c.replica.Apply(e)
+	if err != nil {
+		c.corrupt = true
+		c.leaveUpstream()
+		return false
+	}
+	if acknowledge { // first, because the owner's participants are waiting for the commit
+		c.send(c.upstream.stream, Frame{Ack: new(e.Position)})
+	}
+	c.deliver(&outcome)
+	return true
+}
+
+func (c *Core) welcome(w *CatchUp) {
+	u := c.upstream
+	// An owner of another generation also sends snapshots in place of entries, without having merged this replica.
+	merged := w.Generation == replica.Generation
+	if w.Snapshot != nil {
+		c.install(replica.Restore(*w.Snapshot), merged)
+	} else if c.replica == nil {
+		c.leaveUpstream()
+		return
+	}
+	for _, e := range w.Entries {
+		if !c.apply(e, false) {
+			return
+		}
+	}
+	c.send(u.stream, Frame{Ack: new(c.replica.Position())})
+	repeated := u.welcomed
+	u.welcomed, u.generation, c.search.followed, c.unsaved = true, w.Generation, u.claim, false
+	if !repeated {
+		c.cfg.Emit(Welcomed{u.claim.Owner, u.stream})
+	}
+	if !repeated || !merged {
+		c.cfg.Emit(Synced{})
+		c.resubmit()
+	}
+}
