@@ -117,6 +117,8 @@ type (
 		Seq int `json:"seq"`
 		// Unix milliseconds.
 		Time int64 `json:"time"`
+		// For an ephemeral room in a cluster: no second node has the message yet. It is lost if the node fails before then.
+		Unsaved bool `json:"unsaved,omitempty"`
 	}
 
 	// HistoryResult has a room's messages, oldest first.

@@ -87,25 +87,50 @@ func (s *Seat) execute(ctx context.Context, c replica.Command, then func(replica
 	})
 }
 
+// Receipt confirms a moderation request.
+type Receipt struct {
+	At      time.Time // unique per target
+	Unsaved bool      // see replica.Outcome
+}
+
+// Posted confirms a message.
+type Posted struct {
+	room.Message
+
+	Unsaved bool // see replica.Outcome
+}
+
+func postedOf(o replica.Outcome) Posted {
+	switch {
+	case o.Repeated != nil:
+		return Posted{*o.Repeated, o.Unsaved}
+	case len(o.Messages) > 0:
+		return Posted{o.Messages[0], o.Unsaved}
+	}
+	return Posted{Unsaved: o.Unsaved}
+}
+
+// Unsaved reports whether the session's room has messages or restrictions that no other node of the cluster has yet.
+func (s *Seat) Unsaved() bool {
+	m := s.current()
+	if m == nil {
+		return false
+	}
+	m.room.mu.Lock()
+	defer m.room.mu.Unlock()
+	return m.room.core().IsOnlyCopy()
+}
+
 // SendChat broadcasts a message to the room. If the participant has used the nonce before, nothing is sent and reply
 // gets the original message. automatic marks a bot's message.
-func (s *Seat) SendChat(ctx context.Context, text, nonce string, automatic bool, reply func(room.Message)) error {
+func (s *Seat) SendChat(ctx context.Context, text, nonce string, automatic bool, reply func(Posted)) error {
 	if nonce == "" {
 		// The command may be resubmitted after a failover, so every message needs a nonce. Client nonces never start
 		// with a zero byte.
 		nonce = "\x00" + rand.Text()
 	}
-	return s.execute(
-		ctx,
-		replica.Command{Kind: replica.Chat, Text: text, Nonce: nonce, Automatic: automatic},
-		func(o replica.Outcome) {
-			if o.Repeated != nil {
-				reply(*o.Repeated)
-				return
-			}
-			reply(o.Messages[0])
-		},
-	)
+	return s.execute(ctx, replica.Command{Kind: replica.Chat, Text: text, Nonce: nonce, Automatic: automatic},
+		func(o replica.Outcome) { reply(postedOf(o)) })
 }
 
 // Update changes the participant's own state, such as muted.
@@ -116,10 +141,10 @@ func (s *Seat) Update(ctx context.Context, change room.Change, reply func(room.P
 }
 
 // Moderate performs a moderation request as the session's participant; o.By is filled in. reply gets the target's
-// previous state and the request's timestamp, which is unique per target. reply must not block.
-func (s *Seat) Moderate(ctx context.Context, o room.ModerationRequest, reply func(about Person, at time.Time)) error {
+// previous state, and must not block.
+func (s *Seat) Moderate(ctx context.Context, o room.ModerationRequest, reply func(about Person, r Receipt)) error {
 	return s.execute(ctx, replica.Command{Kind: replica.Moderate, Moderation: &o}, func(o replica.Outcome) {
-		reply(moderationTarget(o), time.UnixMilli(o.Entry.Time))
+		reply(moderationTarget(o), Receipt{time.UnixMilli(o.Entry.Time), o.Unsaved})
 	})
 }
 

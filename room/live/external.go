@@ -52,18 +52,18 @@ type externalResponse struct {
 // o. The results are those of [Seat.Moderate]. It returns ErrEmptyRoom if the room is empty.
 func (rs *Rooms) Moderate(
 	ctx context.Context, name, user string, o room.ModerationRequest,
-) (target Person, at time.Time, err error) {
+) (Person, Receipt, error) {
 	o.By, o.Admin = "", true
 	result, err := rs.execute(ctx,
 		externalCommand{Room: name, User: user, Command: replica.Command{Kind: replica.Moderate, Moderation: &o}})
-	return result.Target, time.UnixMilli(result.Time), err
+	return result.Target, Receipt{time.UnixMilli(result.Time), result.Unsaved}, err
 }
 
 // Announce broadcasts a message from a user who is not in the room. A repeated nonce returns the original message. It
 // returns ErrEmptyRoom if the room is empty.
 func (rs *Rooms) Announce(
 	ctx context.Context, name string, from room.JoinRequest, text, nonce string, automatic bool,
-) (room.Message, error) {
+) (Posted, error) {
 	result, err := rs.execute(ctx, externalCommand{Room: name, Command: replica.Command{
 		Kind:      replica.Announce,
 		Join:      &replica.JoinParams{Request: from},
@@ -71,7 +71,7 @@ func (rs *Rooms) Announce(
 		Nonce:     nonce,
 		Automatic: automatic,
 	}})
-	return result.Message, err
+	return Posted{result.Message, result.Unsaved}, err
 }
 
 // SetRecording starts or stops a recording from outside the room. It returns ErrEmptyRoom if the room is empty.
@@ -172,12 +172,7 @@ func (r *liveRoom) executeExternal(ctx context.Context, a externalCommand) (resu
 			return nil, room.ErrInvalid
 		}
 		return &request{command: c, then: func(o replica.Outcome) {
-			result = externalResult{Target: moderationTarget(o), Time: o.Entry.Time, Unsaved: o.Unsaved}
-			if o.Repeated != nil {
-				result.Message = *o.Repeated
-			} else if len(o.Messages) > 0 {
-				result.Message = o.Messages[0]
-			}
+			result = externalResult{moderationTarget(o), o.Entry.Time, postedOf(o).Message, o.Unsaved}
 		}}, nil
 	})
 	if errors.Is(err, errRoomEnded) {

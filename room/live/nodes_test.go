@@ -72,7 +72,7 @@ func followAs(owner *Rooms, generation int) (leave func()) {
 // say sends a message and returns its number.
 func (c *testClient) say(t *testing.T, text string) (seq int) {
 	t.Helper()
-	require.NoError(t, c.SendChat(t.Context(), text, "", false, func(m room.Message) { seq = m.Seq }), "%s sends %q",
+	require.NoError(t, c.SendChat(t.Context(), text, "", false, func(m Posted) { seq = m.Seq }), "%s sends %q",
 		c.id, text)
 	return seq
 }

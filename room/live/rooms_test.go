@@ -198,7 +198,7 @@ func TestRoomSurvivesPanic(t *testing.T) {
 	ada := enterTest(t, rooms, "tea", "ada")
 	bea := enterTest(t, rooms, "tea", "bea")
 	require.False(t, rooms.cfg.Guard.Run(func() {
-		_ = ada.SendChat(t.Context(), "one", "", false, func(room.Message) { panic("the trap of this test") })
+		_ = ada.SendChat(t.Context(), "one", "", false, func(Posted) { panic("the trap of this test") })
 	}), "there was no panic")
 	assert.Equal(t, 2, bea.say(t, "two"), "the next sequence number")
 	assert.Len(t, rooms.Seats("tea"), 2, "in the room")

@@ -108,6 +108,7 @@ func (m *merger) stamps() {
 			s.Room[key] = max(s.Room[key], at)
 		}
 	}
+	s.Room[severedKey] = s.Clock // a third node may have yet another state
 	m.out.Stamps = s
 }
 

@@ -282,5 +282,8 @@ func (c *Core) IsStandby() bool { return !c.isBusy() && c.leader == nil }
 // IsHandingOver reports whether the owner is paused for a handover.
 func (c *Core) IsHandingOver() bool { return c.leader != nil && c.leader.handover != nil }
 
+// IsOnlyCopy reports whether the replica has a durable entry that no other node has confirmed.
+func (c *Core) IsOnlyCopy() bool { return c.unsaved }
+
 // HasUnsaved reports whether another node may continue the room without something that only this one has.
 func (c *Core) HasUnsaved() bool { return c.unsaved && c.isSevered() }

@@ -12,6 +12,9 @@ import (
 
 // checkConverged checks a healed cluster: one owner, equal replicas, each client's view, and the ledger.
 func (w *world) checkConverged() {
+	if w.isReplicating() { // such as the end of a grace period
+		w.sleep(20 * time.Millisecond)
+	}
 	var state *replica.Replica
 	owners, replicas := 0, 0
 	for _, n := range w.running() {
@@ -47,6 +50,16 @@ func (w *world) checkConverged() {
 	if replicas < 2 && len(live) > 0 {
 		w.fail("the room has no second replica")
 	}
+}
+
+func (w *world) isReplicating() bool {
+	positions := make(map[replica.Position]bool)
+	for _, n := range w.running() {
+		if state := w.Inspect(n).Replica; state != nil {
+			positions[state.Position()] = true
+		}
+	}
+	return len(positions) > 1
 }
 
 // checkSeats checks that the connected sessions are the active participants, and that join would admit each.
@@ -124,7 +137,8 @@ func (w *world) checkStranger(s *Session) {
 	// A new process may not know of the room. It may also have ended on one side,
 	// or a user of it may have opened it again.
 	excuses := func(other *Session) bool {
-		return other.endedAt.After(w.troubleFrom) || len(other.Resumes) > 0 && other.began.After(w.troubleFrom)
+		return len(w.writes["removals"])+len(w.writes["ban of "+other.Who.User]) > 0 ||
+			other.endedAt.After(w.troubleFrom) || len(other.Resumes) > 0 && other.began.After(w.troubleFrom)
 	}
 	if len(s.Resumes) > 0 || w.Now().Sub(w.troubleFrom) > Grace/2 || !w.stoppedAt.Before(w.troubleFrom) ||
 		slices.ContainsFunc(w.sessions, excuses) {

@@ -70,7 +70,7 @@ type world struct {
 	degraded    bool
 	calmFrom    time.Time // end of the last fault
 	troubleFrom time.Time // start of the first fault since the cluster was calm
-	stoppedAt   time.Time // when a node last stopped
+	stoppedAt   time.Time // when a node last stopped or started
 }
 
 // Run plays a script, heals all faults, and returns the first broken guarantee. trace may be nil.
@@ -215,9 +215,11 @@ func (w *world) heal() {
 				w.Cut(from, to, false)
 			}
 		}
-		if w.down[from] {
-			w.down[from] = false
-			w.Start(from)
+	}
+	for node, down := range w.down {
+		if down {
+			w.down[node], w.stoppedAt = false, w.Now()
+			w.Start(node)
 		}
 	}
 	clear(w.cuts)
@@ -282,7 +284,8 @@ func (w *world) drain(node, to int) {
 		w.sleep(200 * time.Millisecond)
 		needed = w.Inspect(node).Needed
 	}
-	if wasCalm && needed {
+	stays := func(s *Session) bool { return s.Node == node && s.isLive() } // its move was refused
+	if wasCalm = wasCalm && !slices.ContainsFunc(w.sessions, stays); wasCalm && needed {
 		w.fail("node %d cannot drain", node)
 	}
 	for _, move := range moves {

@@ -81,5 +81,5 @@ func (s *Service) changeKey(ctx context.Context, c caller.Request, in changeKeyP
 		return nil, err
 	}
 	c.LogAction("room link changed", "room", name, "by", c.User.ID, "removed", len(excluded))
-	return struct{}{}, nil
+	return moderationResult{Unsaved: seatOf(c).Unsaved()}, nil
 }

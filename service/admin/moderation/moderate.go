@@ -52,6 +52,16 @@ func (in moderateParams) Escalation(caller.Caller) policy.Action {
 	return ""
 }
 
+// moderationResult confirms a moderator's action.
+type moderationResult struct {
+	// In a cluster: the action is in effect, but neither a second node nor the database has it yet. It is lost if the
+	// node fails before then.
+	Unsaved bool `json:"unsaved,omitempty"`
+}
+
+// saveTimeout limits the wait for the database when no second node has an action.
+const saveTimeout = time.Second
+
 // moderate mutes, removes or bans a participant, lowers its hand, or gives it another role. It is
 // for hosts, and tokens with `admin`. Only `server_unmute` undoes a `server_mute`. With `user`, it also
 // works while they are absent.
@@ -63,15 +73,27 @@ func (s *Service) moderate(ctx context.Context, c caller.Request, in moderatePar
 		return s.serverMute(ctx, c, in)
 	}
 	o := room.ModerationRequest{Target: in.Participant, Action: in.Action, Role: in.Role}
-	return nil, s.apply(ctx, c, in.RoomParams, in.User, o, in.Reason)
+	return s.apply(ctx, c, in.RoomParams, in.User, o, in.Reason)
 }
 
 // apply applies a moderation action, which a persistent room stores. user is the target, unless o names a
 // participant.
 func (s *Service) apply(
 	ctx context.Context, c caller.Request, in caller.RoomParams, user string, o room.ModerationRequest, reason string,
-) error {
-	return s.applyThen(ctx, c, in, user, o, reason, func(live.Person, time.Time) { c.Reply(struct{}{}) })
+) (any, error) {
+	began, unsaved := time.Now(), false
+	err := s.applyThen(ctx, c, in, user, o, reason, func(_ live.Person, r live.Receipt) {
+		if unsaved = r.Unsaved; !unsaved {
+			c.Reply(moderationResult{})
+		}
+	})
+	if err != nil || !unsaved {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, saveTimeout)
+	defer cancel()
+	name, _ := in.Target(c.Caller)
+	return moderationResult{Unsaved: !s.cfg.Catalog.AwaitSaved(ctx, name, began)}, nil
 }
 
 // applyThen is apply without a response. then gets the target's previous state and must not block.
@@ -82,7 +104,7 @@ func (s *Service) applyThen(
 	user string,
 	o room.ModerationRequest,
 	reason string,
-	then func(live.Person, time.Time),
+	then func(live.Person, live.Receipt),
 ) error {
 	name, outside := in.Target(c.Caller)
 	if err := s.cfg.Catalog.MayChange(name, c.QuotaKey); err != nil {
@@ -93,11 +115,11 @@ func (s *Service) applyThen(
 	if o.Action == room.Ban && s.isPersistent(name) {
 		address = s.addressOf(ctx, c, user, o.Target)
 	}
-	done := func(about live.Person, at time.Time) {
+	done := func(about live.Person, r live.Receipt) {
 		about.Origin = cmp.Or(about.Origin, address)
 		// Record it before another decision can follow.
-		s.cfg.Catalog.Moderated(name, c.Identity, o, about, reason, at)
-		then(about, at)
+		s.cfg.Catalog.Moderated(name, c.Identity, o, about, reason, r.At)
+		then(about, r)
 	}
 	var err error
 	if outside {
@@ -130,25 +152,25 @@ func (s *Service) addressOf(ctx context.Context, c caller.Request, user, partici
 // muteEveryone mutes all in the room but its hosts and the caller. They may unmute themselves. It is
 // for hosts, and tokens with `admin`.
 func (s *Service) muteEveryone(ctx context.Context, c caller.Request, in caller.RoomParams) (any, error) {
-	return nil, s.apply(ctx, c, in, "", room.ModerationRequest{Action: room.MuteEveryone}, "")
+	return s.apply(ctx, c, in, "", room.ModerationRequest{Action: room.MuteEveryone}, "")
 }
 
 // moderateRemotely applies a moderation action to a room that the caller is not in. Actions on a persistent room itself
 // also apply while it is empty.
 func (s *Service) moderateRemotely(
-	ctx context.Context, name, user string, o room.ModerationRequest, done func(live.Person, time.Time),
+	ctx context.Context, name, user string, o room.ModerationRequest, done func(live.Person, live.Receipt),
 ) error {
-	about, at, err := s.cfg.Rooms.Moderate(ctx, name, user, o)
+	about, receipt, err := s.cfg.Rooms.Moderate(ctx, name, user, o)
 	switch {
 	case errors.Is(err, live.ErrEmptyRoom) && !s.isPersistent(name):
 		return caller.ErrRoomEmpty
 	case errors.Is(err, live.ErrEmptyRoom) && (user != "" || o.Target != ""):
 		return wire.NotFound("nobody is in this room")
 	case errors.Is(err, live.ErrEmptyRoom):
-		at = time.Now()
+		receipt.At = time.Now()
 	case err != nil:
 		return err
 	}
-	done(about, at)
+	done(about, receipt)
 	return nil
 }

@@ -22,7 +22,7 @@ import (
 // an error return [live.ErrEmptyRoom] if nobody is in the room.
 type Rooms interface {
 	// Moderate applies a request whose authority the caller has checked. It returns the target's previous state.
-	Moderate(ctx context.Context, name, user string, o room.ModerationRequest) (live.Person, time.Time, error)
+	Moderate(ctx context.Context, name, user string, o room.ModerationRequest) (live.Person, live.Receipt, error)
 	// FindUser returns a user's participant in this node's replica of a room, or the zero Person.
 	FindUser(name, user string) live.Person
 	// Roster returns a room's users in order of joining.
@@ -31,7 +31,7 @@ type Rooms interface {
 	Inspect(ctx context.Context, name string) (live.Inspection, error)
 }
 
-// Catalog holds the rules of persistent rooms. Its methods do not block, and accept the names of ephemeral rooms.
+// Catalog holds the rules of persistent rooms. Only AwaitSaved blocks. Its methods accept the names of ephemeral rooms.
 type Catalog interface {
 	// MayChange charges a change to the rate limit and returns an error if it is exceeded.
 	MayChange(name string, by quota.Key) error
@@ -39,6 +39,8 @@ type Catalog interface {
 	Moderated(
 		name string, by identity.Identity, o room.ModerationRequest, target live.Person, reason string, at time.Time,
 	)
+	// AwaitSaved reports whether the database has the actions since a moment, before ctx ends.
+	AwaitSaved(ctx context.Context, name string, since time.Time) bool
 	// DecidedBy returns the rank behind the stored ban or demotion that giving a user this role would lift, or 0.
 	DecidedBy(name, user, role string) policy.Rank
 	// NeedsInvitation reports whether guests need an invitation to a room.
@@ -75,7 +77,9 @@ type Quality interface {
 // checks the participant's authority.
 type Seat interface {
 	// Moderate applies a request. It calls reply under the room's lock, with the target's previous state.
-	Moderate(ctx context.Context, o room.ModerationRequest, reply func(about live.Person, at time.Time)) error
+	Moderate(ctx context.Context, o room.ModerationRequest, reply func(about live.Person, r live.Receipt)) error
+	// Unsaved reports whether the room has changes that no other node of the cluster has yet. It does not block.
+	Unsaved() bool
 	// SetQuality sets an ephemeral room's audio bitrate cap.
 	SetQuality(ctx context.Context, quality int, admin bool) error
 	// SetSpeech changes an ephemeral room's language and vocabulary.
@@ -117,14 +121,14 @@ func (s *Service) Module() module.Module {
 	return module.Module{
 		Topic: "Rooms",
 		Methods: []caller.Method{
-			caller.ServeInline[struct{}]("moderate", policy.Moderate, s.moderate),
-			caller.ServeInline[struct{}]("mute_everyone", policy.Moderate, s.muteEveryone),
-			caller.ServeInline[struct{}]("lock", policy.Moderate, s.lock),
-			caller.ServeInline[struct{}]("allow_inviting", policy.Moderate, s.allowInviting),
+			caller.ServeInline[moderationResult]("moderate", policy.Moderate, s.moderate),
+			caller.ServeInline[moderationResult]("mute_everyone", policy.Moderate, s.muteEveryone),
+			caller.ServeInline[moderationResult]("lock", policy.Moderate, s.lock),
+			caller.ServeInline[moderationResult]("allow_inviting", policy.Moderate, s.allowInviting),
 			caller.ServeInline[struct{}]("set_quality", policy.Moderate, s.setQuality, wire.NeedsConnection),
 			caller.ServeInline[struct{}](
 				"set_caption_settings", policy.Moderate, s.setCaptionSettings, wire.NeedsConnection),
-			caller.ServeInline[struct{}]("change_key", policy.Moderate, s.changeKey, wire.NeedsConnection),
+			caller.ServeInline[moderationResult]("change_key", policy.Moderate, s.changeKey, wire.NeedsConnection),
 			caller.ServeInline[struct{}]("close_room", policy.Moderate, s.closeRoom),
 			caller.ServeInline[objects.Interior]("inspect_room", policy.Moderate, s.inspectRoom, wire.LargeResponse),
 			caller.ServeInline[inviteResult]("invite", policy.Invite, s.invite),

@@ -30,7 +30,7 @@ func (s *Service) closeRoom(ctx context.Context, c caller.Request, in caller.Roo
 			return err
 		}
 		o.Target, o.Admin = s.cfg.Rooms.FindUser(name, user).ID, c.RankIn(name) >= policy.Moderator
-		return seatOf(c).Moderate(ctx, o, func(live.Person, time.Time) {})
+		return seatOf(c).Moderate(ctx, o, func(live.Person, live.Receipt) {})
 	}
 	removed := 0
 	for range closeRounds {

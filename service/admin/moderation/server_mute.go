@@ -27,12 +27,12 @@ func (s *Service) serverMute(ctx context.Context, c caller.Request, in moderateP
 	if in.Action == room.ServerUnmute && in.Participant == "" {
 		o.TargetUser = in.User
 	}
-	target, at, err := s.changeServerMute(ctx, c, name, o, in)
+	target, receipt, err := s.changeServerMute(ctx, c, name, o, in)
 	if err != nil {
 		return nil, err
 	}
 	if !s.isPersistent(name) {
-		return struct{}{}, nil
+		return moderationResult{Unsaved: receipt.Unsaved}, nil
 	}
 	by := c.Writer()
 	if in.Action == room.ServerUnmute {
@@ -40,7 +40,8 @@ func (s *Service) serverMute(ctx context.Context, c caller.Request, in moderateP
 	}
 	return c.WithDatabase(context.WithoutCancel(ctx), func(ctx context.Context) (caller.Continuation, error) {
 		return func() (any, error) {
-			return struct{}{}, s.cfg.Mutes.SaveServerMute(ctx, name, by, rank, target, in.Action == room.ServerMute, at)
+			muted := in.Action == room.ServerMute
+			return moderationResult{}, s.cfg.Mutes.SaveServerMute(ctx, name, by, rank, target, muted, receipt.At)
 		}, nil
 	})
 }
@@ -49,28 +50,28 @@ func (s *Service) serverMute(ctx context.Context, c caller.Request, in moderateP
 // while its user is absent or the room is empty.
 func (s *Service) changeServerMute(
 	ctx context.Context, c caller.Request, name string, o room.ModerationRequest, in moderateParams,
-) (target live.Person, at time.Time, err error) {
+) (target live.Person, receipt live.Receipt, err error) {
 	stored, decidedBy, isStored := s.cfg.Mutes.ServerMuted(name, o.TargetUser)
 	if !isStored {
 		err = s.applyThen(ctx, c, in.RoomParams, in.User, o, in.Reason,
-			func(about live.Person, when time.Time) { target, at = about, when })
-		return target, at, err
+			func(about live.Person, r live.Receipt) { target, receipt = about, r })
+		return target, receipt, err
 	}
 	if err := cmp.Or(
 		o.CheckNotOwn(o.TargetUser),
 		o.CheckLift(decidedBy),
 		s.cfg.Catalog.MayChange(name, c.QuotaKey),
 	); err != nil {
-		return target, at, err
+		return target, receipt, err
 	}
 	// The caller's authority is checked, so the request can take the same path from inside the room.
-	_, at, err = s.cfg.Rooms.Moderate(ctx, name, in.User, o)
+	_, receipt, err = s.cfg.Rooms.Moderate(ctx, name, in.User, o)
 	if errors.Is(err, live.ErrEmptyRoom) {
-		at, err = time.Now(), nil
+		receipt.At, err = time.Now(), nil
 	}
 	if err == nil {
-		s.cfg.Catalog.Moderated(name, c.Identity, o, stored, in.Reason, at)
+		s.cfg.Catalog.Moderated(name, c.Identity, o, stored, in.Reason, receipt.At)
 		c.LogAction("moderated", "room", name, "by", c.User.ID, "user", in.User, "action", o.Action)
 	}
-	return stored, at, err
+	return stored, receipt, err
 }

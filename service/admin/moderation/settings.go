@@ -16,7 +16,7 @@ type lockParams struct {
 
 // lock locks or unlocks a room for new participants. It requires a host or a token with `admin`.
 func (s *Service) lock(ctx context.Context, c caller.Request, in lockParams) (any, error) {
-	return nil, s.set(ctx, c, in.RoomParams, in.Locked, room.Lock, room.Unlock)
+	return s.set(ctx, c, in.RoomParams, in.Locked, room.Lock, room.Unlock)
 }
 
 type allowInvitingParams struct {
@@ -27,13 +27,13 @@ type allowInvitingParams struct {
 
 // allowInviting sets whether all participants may invite, or only hosts. It requires a host or a token with `admin`.
 func (s *Service) allowInviting(ctx context.Context, c caller.Request, in allowInvitingParams) (any, error) {
-	return nil, s.set(ctx, c, in.RoomParams, in.Allowed, room.OpenInvites, room.CloseInvites)
+	return s.set(ctx, c, in.RoomParams, in.Allowed, room.OpenInvites, room.CloseInvites)
 }
 
 // set changes a setting of a room.
 func (s *Service) set(
 	ctx context.Context, c caller.Request, in caller.RoomParams, wanted bool, on, off room.Action,
-) error {
+) (any, error) {
 	action := off
 	if wanted {
 		action = on

@@ -45,8 +45,8 @@ func (s *Service) chat(ctx context.Context, c caller.Request, in chatParams) (an
 		return s.announce(ctx, c, name, in.Text, in.Nonce)
 	}
 	who, network := c.Identity, c.QuotaKey.Network
-	return nil, seatOf(c).SendChat(ctx, in.Text, in.Nonce, who.Bot, func(m room.Message) {
-		c.Reply(objects.ChatResult{ID: m.ID, Seq: m.Seq, Time: m.Time.UnixMilli()})
+	return nil, seatOf(c).SendChat(ctx, in.Text, in.Nonce, who.Bot, func(m live.Posted) {
+		c.Reply(resultOf(m))
 		if !who.Bot && !encrypted && s.cfg.OnMessage != nil {
 			s.cfg.OnMessage(Message{From: who.User, Text: in.Text, Room: name, ID: m.ID, Network: network})
 		}
@@ -116,5 +116,9 @@ func (s *Service) announce(ctx context.Context, c caller.Request, name, text, no
 	if errors.Is(err, live.ErrEmptyRoom) {
 		return nil, caller.ErrRoomEmpty
 	}
-	return objects.ChatResult{ID: m.ID, Seq: m.Seq, Time: m.Time.UnixMilli()}, err
+	return resultOf(m), err
+}
+
+func resultOf(m live.Posted) objects.ChatResult {
+	return objects.ChatResult{ID: m.ID, Seq: m.Seq, Time: m.Time.UnixMilli(), Unsaved: m.Unsaved}
 }

@@ -13,6 +13,7 @@ import (
 	"hubbub/api/wire"
 	"hubbub/internal/policy"
 	"hubbub/room"
+	"hubbub/room/live"
 )
 
 // Conversations stores the messages of persistent rooms.
@@ -28,7 +29,7 @@ type Conversations interface {
 // Seat is what the service needs of a [caller.Seat] in addition.
 type Seat interface {
 	// SendChat returns once the room's owner node has ordered the message. It calls reply under the room's lock.
-	SendChat(ctx context.Context, text, nonce string, automatic bool, reply func(room.Message)) error
+	SendChat(ctx context.Context, text, nonce string, automatic bool, reply func(live.Posted)) error
 	// History returns the room's retained messages, oldest first. A bound of 0 is open. It does not block.
 	History(before, after, limit int) ([]room.Message, error)
 }
@@ -51,7 +52,7 @@ type Config struct {
 	// Announce sends a message to a room on any node. It fails with [live.ErrEmptyRoom] if nobody is in it.
 	Announce func(
 		ctx context.Context, name string, from room.JoinRequest, text, nonce string, automatic bool,
-	) (room.Message, error)
+	) (live.Posted, error)
 	// OnMessage, if not nil, is called under the room's lock and must not block.
 	OnMessage func(Message)
 }

@@ -77,4 +77,6 @@ type Seat interface {
 	// ChangeBroadcast adds or removes a key of the session's ephemeral room. It waits for the owner node or until ctx
 	// ends.
 	ChangeBroadcast(ctx context.Context, c room.BroadcastChange) error
+	// Unsaved reports whether the room has changes that no other node of the cluster has yet. It does not block.
+	Unsaved() bool
 }

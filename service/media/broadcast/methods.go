@@ -51,12 +51,16 @@ type settingsResult struct {
 	// The WHIP streams in the room, on all nodes, from two seconds after their start. Absent if there are none.
 	Streams []healthObject `json:"streams,omitempty"`
 	// Something was switched off or revoked while the database was unavailable. That is in effect, and is stored when
-	// the database returns. It is undone if all nodes restart before then.
+	// the database returns. It is undone if all nodes restart before then. For an ephemeral room in a cluster: no second
+	// node has the room's latest changes yet.
 	Unsaved bool `json:"unsaved,omitempty"`
 }
 
 func (s *Service) settingsOf(ctx context.Context, c caller.Caller, name string) (any, error) {
 	result := settingsResult{StreamKeys: []streamKeyObject{}, Unsaved: s.keys.hasUnsaved(name)}
+	if _, persistent := s.cfg.Catalog.Find(name); !persistent && c.Seat.Room() == name {
+		result.Unsaved = c.Seat.(Seat).Unsaved()
+	}
 	if c.May(policy.ViewBroadcast, caller.Target{Room: name}) != nil {
 		return result, nil //nolint:nilerr // a host in a timeout may revoke, but not see
 	}

@@ -31,7 +31,7 @@ type Moderation interface {
 	// ApplyOverride applies a decision to a room, and returns false unless this node owns it.
 	ApplyOverride(name string, override room.RoleOverride) (owned bool)
 	// Moderate performs a request from outside the room. It returns live.ErrEmptyRoom if the room is empty.
-	Moderate(ctx context.Context, name, user string, req room.ModerationRequest) (live.Person, time.Time, error)
+	Moderate(ctx context.Context, name, user string, req room.ModerationRequest) (live.Person, live.Receipt, error)
 	// DecisionAbout returns the last decision about a user that this node knows, or the zero value.
 	DecisionAbout(name, user string) room.Decision
 	// FindUser returns a user in a room according to this node's replica, or the zero Person.

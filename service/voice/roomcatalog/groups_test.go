@@ -3,7 +3,6 @@ package roomcatalog
 import (
 	"context"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 
@@ -35,11 +34,11 @@ type fakeModeration struct {
 
 func (m *fakeModeration) Moderate(
 	_ context.Context, _, user string, req room.ModerationRequest,
-) (live.Person, time.Time, error) {
+) (live.Person, live.Receipt, error) {
 	if req.Action == room.Remove {
 		m.removed = append(m.removed, user)
 	}
-	return live.Person{}, time.Time{}, nil
+	return live.Person{}, live.Receipt{}, nil
 }
 
 func TestGroupChangeReachesParticipants(t *testing.T) {

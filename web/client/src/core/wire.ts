@@ -208,7 +208,8 @@ export interface BroadcastSettings {
   readonly streams?: readonly StreamHealth[];
   /**
    * Something was switched off or revoked while the database was unavailable. That is in effect,
-   * and is stored when the database returns. It is undone if all nodes restart before then.
+   * and is stored when the database returns. It is undone if all nodes restart before then. For an
+   * ephemeral room in a cluster: no second node has the room's latest changes yet.
    */
   readonly unsaved?: true;
 }
@@ -345,6 +346,11 @@ export interface ChatResult {
   readonly seq: number;
   /** Unix milliseconds. */
   readonly time: number;
+  /**
+   * For an ephemeral room in a cluster: no second node has the message yet. It is lost if the node
+   * fails before then.
+   */
+  readonly unsaved?: true;
 }
 
 /** A problem, and what to do about it. */
@@ -1142,6 +1148,15 @@ export interface Message {
   readonly time: number;
   /** The conversation that stores the message. */
   readonly conversation?: string;
+}
+
+/** Confirms a moderator's action. */
+export interface ModerationResult {
+  /**
+   * In a cluster: the action is in effect, but neither a second node nor the database has it yet.
+   * It is lost if the node fails before then.
+   */
+  readonly unsaved?: true;
 }
 
 /** The outcome for each user. */
@@ -2665,7 +2680,7 @@ export interface Methods {
       /** For a persistent room's audit log. */
       readonly reason?: string | null;
     };
-    readonly result: object;
+    readonly result: ModerationResult;
   };
   /**
    * Mutes all in the room but its hosts and the caller. They may unmute themselves. It is for
@@ -2676,7 +2691,7 @@ export interface Methods {
       /** A room that the caller moderates without being in it. By default, the current room. */
       readonly room?: string | null;
     };
-    readonly result: object;
+    readonly result: ModerationResult;
   };
   /** Locks or unlocks a room for new participants. It requires a host or a token with `admin`. */
   readonly lock: {
@@ -2685,7 +2700,7 @@ export interface Methods {
       readonly room?: string | null;
       readonly locked: boolean;
     };
-    readonly result: object;
+    readonly result: ModerationResult;
   };
   /**
    * Sets whether all participants may invite, or only hosts. It requires a host or a token with
@@ -2697,7 +2712,7 @@ export interface Methods {
       readonly room?: string | null;
       readonly allowed: boolean;
     };
-    readonly result: object;
+    readonly result: ModerationResult;
   };
   /**
    * Sets the current room's audio bitrate cap: low for poor networks, high for music. It requires a
@@ -2751,7 +2766,7 @@ export interface Methods {
       /** The ID of a participant to remove, as `moderate` does. */
       readonly participant?: string | null;
     };
-    readonly result: object;
+    readonly result: ModerationResult;
   };
   /**
    * Removes all other participants but those of higher rank, which ends an ephemeral room. It
