@@ -139,7 +139,7 @@ func TestMuteEveryoneInLargeRoomSendsOneNotification(t *testing.T) {
 	tea.do(tea.flushAll)
 	before, notified := len(ada.frames()), len(bea.frames())
 	require.NoError(t,
-		ada.Moderate(t.Context(), room.ModerationRequest{Action: room.MuteEveryone}, func(Person, time.Time) {}))
+		ada.Moderate(t.Context(), room.ModerationRequest{Action: room.MuteEveryone}, func(Person, Receipt) {}))
 	version := tea.replica.Room().Info().Version
 	assert.Equal(t, []string{fmt.Sprint("changed  ", version)}, ada.frames()[before:],
 		"a client without batching is notified of one gap")
@@ -179,7 +179,7 @@ func TestFanoutLeavesNoVersionGaps(t *testing.T) {
 			people = append(people[:1], people[2:]...)
 		case i%50 == 49:
 			require.NoError(t, people[0].Moderate(t.Context(),
-				room.ModerationRequest{Admin: true, Action: orders[i/50%2]}, func(Person, time.Time) {}))
+				room.ModerationRequest{Admin: true, Action: orders[i/50%2]}, func(Person, Receipt) {}))
 		}
 	}
 	for _, p := range people {

@@ -157,6 +157,7 @@ func (c *Core) reject(r Rejected) {
 func (c *Core) deliver(o *replica.Outcome) {
 	if command := &o.Entry.Command; command.From == c.cfg.Self {
 		delete(c.pending, command.Request)
+		c.spare = false
 	}
 	c.unsaved = c.unsaved || o.Unsaved && o.Entry.Command.Kind.IsDurable()
 	c.outcome = *o

@@ -48,7 +48,7 @@ func (c *Core) sendStatus() bool {
 		return false
 	}
 	now := c.status()
-	c.spare = now.Idle
+	c.spare = c.spare || now.Idle
 	if now == u.status || u.generation < mergingGeneration {
 		return false
 	}
