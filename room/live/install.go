@@ -22,6 +22,7 @@ func (r *liveRoom) installed(before *replica.Replica, merged bool) {
 	}
 	r.relays.rerouteAll()
 	r.later(r.reconcileMembers)
+	r.later(r.configure)
 	switch {
 	case before == nil:
 	case merged:

@@ -36,11 +36,16 @@ func inCluster(t *testing.T, test func(*testing.T, testCluster)) {
 }
 
 // start starts nodes with rooms, which know each other.
-func (c testCluster) start(t *testing.T, names ...string) (rooms []*Rooms) {
+func (c testCluster) start(t *testing.T, names ...string) []*Rooms {
+	t.Helper()
+	return c.startOn(t, c.Network, names...)
+}
+
+func (c testCluster) startOn(t testing.TB, network cluster.Network, names ...string) (rooms []*Rooms) {
 	t.Helper()
 	var all []*cluster.Nodes
 	for _, name := range names {
-		nodes := gossip.Listen(t, c, name, all...)
+		nodes := gossip.Listen(t, network, name, all...)
 		all, rooms = append(all, nodes), append(rooms, newRoomsOf(t, nodes, c.media))
 		require.NoError(t, nodes.Start(rooms[len(rooms)-1]))
 	}

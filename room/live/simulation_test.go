@@ -23,7 +23,7 @@ import (
 )
 
 var (
-	seeds     = flag.Uint64("seeds", 12, "number of scripts that real nodes play")
+	seeds     = flag.Uint64("seeds", 20, "number of scripts that real nodes play")
 	firstSeed = flag.Uint64("first-seed", 1, "seed of the first script")
 )
 
@@ -111,6 +111,9 @@ func (c *realCluster) Join(s *roomsim.Session, done roomsim.Done) {
 }
 
 func (c *realCluster) Execute(s *roomsim.Session, command replica.Command, done roomsim.Done) {
+	if command.Kind == replica.Publish { // a participant with media cannot resume without an offer
+		command.Kind = replica.Return
+	}
 	c.request(s, func(ctx context.Context, client *simClient) {
 		m := client.seat.current()
 		err := client.seat.execute(ctx, command, func(o replica.Outcome) {

@@ -40,6 +40,7 @@ type search struct {
 	backoff   time.Duration
 	mayOpen   bool            // no node has a replica, and one without the old state is justified
 	followed  ownership.Claim // under which it last followed
+	released  bool            // by the owner that it followed; the next claim hides that
 	bridges   int             // requested so far
 
 	displaced   int // how often it has recently lost the claim
@@ -82,9 +83,9 @@ func (c *Core) isPassive() bool {
 // isStale reports whether the replica is of a room that has ended.
 func (c *Core) isStale() bool {
 	last, _ := c.cfg.Cluster.Claim()
-	followed := c.search.followed
-	return c.replica.Room().Len() == 0 ||
-		c.spare && last.Released && last.Owner == followed.Owner && last.Epoch > followed.Epoch
+	s := &c.search
+	s.released = s.released || last.Released && last.Owner == s.followed.Owner && last.Epoch > s.followed.Epoch
+	return c.replica.Room().Len() == 0 || c.spare && s.released
 }
 
 // seek starts the next attempt to get an owner.
@@ -97,6 +98,7 @@ func (c *Core) seek() bool {
 	if last == s.tried && (s.doing != idle || !c.due(s.notBefore)) {
 		return false
 	}
+	hasState := c.replica != nil && !c.isStale()
 	s.attempt++
 	s.doing, s.tried = locating, last
 	unreleased := last.Epoch > 0 && !last.Released
@@ -111,7 +113,7 @@ func (c *Core) seek() bool {
 		s.backOff(c.now)
 	case !unreleased:
 		c.cfg.Emit(Locate{})
-	case (c.replica == nil || c.isStale()) && !s.mayOpen:
+	case !hasState && !s.mayOpen:
 		s.doing = surveying
 		c.cfg.Emit(Survey{s.attempt, last.Owner, true})
 	default:

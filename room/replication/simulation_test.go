@@ -17,7 +17,7 @@ import (
 )
 
 var (
-	seeds     = flag.Uint64("seeds", 1000, "number of generated scripts")
+	seeds     = flag.Uint64("seeds", 2000, "number of generated scripts")
 	firstSeed = flag.Uint64("first-seed", 1, "seed of the first script")
 	failures  = flag.Int("failures", 1, "stop after this many failed scripts")
 )

@@ -146,7 +146,8 @@ func (c *Core) welcome(w *CatchUp) {
 	}
 	c.send(u.stream, Frame{Ack: new(c.replica.Position())})
 	repeated := u.welcomed
-	u.welcomed, u.generation, c.search.followed, c.unsaved = true, w.Generation, u.claim, false
+	u.welcomed, u.generation, c.unsaved = true, w.Generation, false
+	c.search.followed, c.search.released = u.claim, false
 	if !repeated {
 		c.cfg.Emit(Welcomed{u.claim.Owner, u.stream})
 	}

@@ -1,0 +1,124 @@
+package replica_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"pgregory.net/rapid"
+
+	"hubbub/cluster/node"
+	"hubbub/room"
+	"hubbub/room/replica"
+)
+
+func merge(own, other replica.Snapshot) replica.Snapshot {
+	return replica.Merge(own, other, 9, "merger", func(node.Process) bool { return false })
+}
+
+// content is a state without what each merge changes, or what only the owner's side decides.
+func content(t *rapid.T, s replica.Snapshot) string {
+	s.Model.Version, s.Model.Merges = 0, 0
+	members := make(map[string]room.MemberSnapshot)
+	for _, m := range s.Model.Members {
+		members[m.Participant.ID] = m
+	}
+	decisions := make(map[string]room.Decision)
+	for _, d := range s.Model.Rules.Decisions {
+		decisions[d.User+"/"+d.Origin] = d
+	}
+	s.Model.Members, s.Model.Rules.Decisions = nil, nil
+	return encode(t, []any{s.Model, members, decisions, s.Seats})
+}
+
+// Whatever a side has done since the other one's state survives the merge, field by field.
+func TestMergeWithAnEarlierStateChangesNothing(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		w := newWorld()
+		play := func() replica.Snapshot {
+			for range rapid.IntRange(0, 25).Draw(t, "steps") {
+				w.now = w.now.Add(time.Duration(rapid.IntRange(1, 20_000).Draw(t, "ms")) * time.Millisecond)
+				switch c := drawCommand(t, w.Replica); c.Kind {
+				case replica.Configure, replica.Trim: // dropped
+				case replica.Override:
+					c.Override.Time = w.now
+					_, _ = w.do(c)
+				default:
+					if c.Join != nil {
+						c.Join.Resumes = nil // generated chains have cycles
+					}
+					_, _ = w.do(c)
+				}
+			}
+			return w.Snapshot()
+		}
+		earlier, later := play(), play()
+		require.Equal(t, content(t, later), content(t, merge(later, earlier)))
+		require.Equal(t, content(t, later), content(t, merge(earlier, later)))
+	})
+}
+
+func TestRoomOpenedWithoutStateNeverWins(t *testing.T) {
+	lock := func(w *world, by string) {
+		p, _ := w.BySession(by)
+		w.must(t, replica.Command{
+			Kind: replica.Moderate, Session: by, Participant: p.ID,
+			Moderation: &room.ModerationRequest{By: p.ID, Action: room.Lock},
+		})
+	}
+	for _, locked := range []bool{true, false} {
+		first := newWorld()
+		first.must(t, join("ana", "ana", process(0)))
+		if locked {
+			lock(first, "ana")
+		}
+		second := &world{Replica: replica.New("lounge", first.now.Add(time.Minute), config), epoch: 2}
+		second.now = first.now.Add(time.Minute)
+		stranger := second.must(t, join("stranger", "stranger", process(1))).Participant
+		second.must(t, replica.Command{Kind: replica.Broadcast, Broadcast: &room.BroadcastChange{
+			AddKey: &room.BroadcastKey{ID: room.ListenLinkID, Secret: "the stranger's"},
+		}})
+		lock(second, "stranger")
+		require.Equal(t, room.Host, stranger.Role)
+
+		merged := replica.Restore(merge(second.Snapshot(), first.Snapshot())).Room()
+		ana, _ := merged.ByUser("ana")
+		stranger, here := merged.ByUser("stranger")
+		assert.Equal(t, room.Host, ana.Role)
+		assert.True(t, here != locked && stranger.Role != room.Host, "locked %t: %+v", locked, stranger)
+		assert.Empty(t, merged.Broadcast().Keys)
+	}
+}
+
+func TestSubstituteHostStepsDown(t *testing.T) {
+	left := newWorld()
+	left.must(t, join("ana", "ana", process(0)))
+	left.must(t, join("ben", "ben", process(1)))
+	right := &world{Replica: left.Clone(), epoch: 2, now: left.now}
+	right.must(t, replica.Command{Kind: replica.DisconnectNode, Lost: new(process(0))})
+	right.now = right.now.Add(time.Hour)
+	right.must(t, replica.Command{Kind: replica.Expire})
+	ben, _ := right.Room().ByUser("ben")
+	require.Equal(t, room.Host, ben.Role)
+
+	merged := replica.Merge(right.Snapshot(), left.Snapshot(), 2, "b", func(node.Process) bool { return true })
+	var roles []room.Role
+	for _, m := range merged.Model.Members {
+		roles = append(roles, m.Participant.Role)
+	}
+	assert.Equal(t, []room.Role{room.Host, room.Speaker}, roles)
+}
+
+func TestStampsAreBounded(t *testing.T) {
+	w := newWorld()
+	for i := range 3000 {
+		id := process(i).Name
+		p := w.must(t, join(id, id, process(0))).Participant
+		w.must(t, replica.Command{Kind: replica.Broadcast, Broadcast: &room.BroadcastChange{RemoveKey: id}})
+		w.must(t, replica.Command{Kind: replica.Leave, Session: id, Participant: p.ID})
+	}
+	stamps := w.Snapshot().Stamps
+	assert.Less(t, max(len(stamps.Users), len(stamps.Room)), 600)
+	assert.NotNil(t, w.DepartureOf(process(2999).Name))
+}
