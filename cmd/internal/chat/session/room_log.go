@@ -105,7 +105,10 @@ func (l *roomLog) replace(history []Post, shown map[int]string) (missed []Post) 
 		}
 		known.delivered = true
 		// A message that was resent across a partition has an ID from each side, and a merge retains one.
-		if i := slices.IndexFunc(gone, func(g Post) bool { return g.From.ID == p.From.ID && g.Text == p.Text }); i >= 0 {
+		if i := slices.IndexFunc(
+			gone,
+			func(g Post) bool { return g.From.ID == p.From.ID && g.Text == p.Text },
+		); i >= 0 {
 			gone = slices.Delete(gone, i, i+1)
 		} else {
 			missed = append(missed, p)

@@ -40,10 +40,10 @@ func (r *roomServer) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 		r.conn = conn
 		response := map[string]any{"jsonrpc": "2.0", "id": request.ID}
 		switch request.Method {
-		case "connect", "join", "history":
-			response["result"] = map[string]any{"messages": r.history}
-		default:
+		case "rooms", "conversations", "open_conversation":
 			response["error"] = map[string]any{"code": client.CodeNotFound}
+		default:
+			response["result"] = map[string]any{"messages": r.history}
 		}
 		_ = conn.WriteJSON(response) // the next read fails too
 		r.mu.Unlock()
