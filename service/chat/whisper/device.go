@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"hubbub/api/online"
+	"hubbub/cluster/sharedstore"
 	"hubbub/internal/task"
 )
 
@@ -133,6 +134,8 @@ type work struct {
 func (d *Device) next() (todo work, more bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	// Requests from other nodes overtake each other while this one is stalled.
+	slices.SortStableFunc(d.queued, byTime)
 	todo = work{d.needsSync, d.queued, d.after}
 	d.needsSync, d.queued, d.after = false, nil, nil
 	d.behind = d.behind && !todo.needsSync
@@ -178,8 +181,13 @@ func (w *Whispers) send(to *Device) {
 		if !more {
 			return
 		}
-		needsSync := todo.needsSync || w.hasGap(to, todo)
-		if needsSync && !w.sendBacklog(to, todo) || !w.sendAll(to, todo.queued) {
+		gap := len(todo.queued) > 0 && w.hasGap(to, todo)
+		if todo.needsSync && !gap && w.downSince.Load() != nil {
+			w.syncLater(to, errUnavailable)
+		} else if (todo.needsSync || gap) && !w.sendBacklog(to, todo) {
+			return
+		}
+		if !w.sendAll(to, todo.queued) {
 			return
 		}
 	}
@@ -210,10 +218,11 @@ func (w *Whispers) sendAll(to *Device, whispers []Whisper) bool {
 // sendBacklog sends the inbox backlog, merged with older new whispers. If the inbox is unavailable, the device catches
 // up through awaitInbox. It returns false if the connection has closed.
 func (w *Whispers) sendBacklog(to *Device, todo work) bool {
-	err := errUnavailable
-	var pending []Whisper
-	if !w.inboxDown.Load() {
-		pending, err = w.pending(to.client.User)
+	pending, err := w.pending(to.client.User)
+	if errors.Is(err, sharedstore.ErrUnavailable) && len(todo.queued) > 0 {
+		if _, err = w.pendingIDs(to.client.User); err == nil { // it outlasts a brief outage
+			pending, err = w.pending(to.client.User)
+		}
 	}
 	if !todo.needsSync {
 		pending = upTo(pending, todo.queued)
@@ -265,7 +274,7 @@ var errUnavailable = errors.New("inbox unavailable")
 
 // awaitInbox polls the inbox and, once it recovers, syncs the devices that are behind. It does not block.
 func (w *Whispers) awaitInbox(cause error) {
-	if !w.inboxDown.CompareAndSwap(false, true) {
+	if !w.downSince.CompareAndSwap(nil, new(time.Now())) {
 		return
 	}
 	w.Log.Debug("failed to read inbox", "err", cause)
@@ -274,7 +283,7 @@ func (w *Whispers) awaitInbox(cause error) {
 			if _, err := w.pending(""); err != nil {
 				continue
 			}
-			w.inboxDown.Store(false)
+			w.downSince.Store(nil)
 			for _, c := range w.Hub.All() {
 				d := deviceOf(c)
 				w.wake(d, func() { d.needsSync = d.needsSync || d.behind })
@@ -309,7 +318,7 @@ func (w *Whispers) pending(user string) (pending []Whisper, err error) {
 	if w.localInbox != nil || len(earlier) > 0 {
 		// They come from several sources, so only their timestamps give the order.
 		pending = append(earlier, pending...)
-		slices.SortStableFunc(pending, func(a, b Whisper) int { return a.Time.Compare(b.Time) })
+		slices.SortStableFunc(pending, byTime)
 	}
 	return pending, nil
 }

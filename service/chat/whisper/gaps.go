@@ -14,6 +14,8 @@ const (
 	listTimeout = 500 * time.Millisecond
 	// listRetryInterval is the delay before each retry.
 	listRetryInterval = 50 * time.Millisecond
+	// outageListTimeout limits the only attempt once the inbox has been unavailable for listTimeout.
+	outageListTimeout = 100 * time.Millisecond
 )
 
 // hasGap reports whether a device has missed a whisper that must precede its new ones. That happens if a request
@@ -39,7 +41,7 @@ func (w *Whispers) hasGap(d *Device, todo work) bool {
 // upTo omits the pending whispers that are newer than the queued ones. They are on their way, behind others that may
 // have left the inbox because another device has acknowledged them.
 func upTo(pending, queued []Whisper) []Whisper {
-	newest := slices.MaxFunc(queued, func(a, b Whisper) int { return a.Time.Compare(b.Time) })
+	newest := slices.MaxFunc(queued, byTime)
 	return slices.DeleteFunc(pending, func(m Whisper) bool { return m.Time.After(newest.Time) })
 }
 
@@ -53,6 +55,8 @@ func (d *Device) lacks(ids []string, queued []Whisper) bool {
 	})
 }
 
+func byTime(a, b Whisper) int { return a.Time.Compare(b.Time) }
+
 func includes(whispers []Whisper, id string) bool {
 	return slices.ContainsFunc(whispers, func(m Whisper) bool { return m.ID == id })
 }
@@ -60,8 +64,11 @@ func includes(whispers []Whisper, id string) bool {
 // pendingIDs lists a user's pending whispers in the shared inbox. It retries briefly, because a node that was stalled,
 // and so has gaps, finds its timeouts expired and takes the inbox to be unavailable for a moment.
 func (w *Whispers) pendingIDs(user string) ([]string, error) {
-	if w.inboxDown.Load() {
-		return nil, errUnavailable
+	if since := w.downSince.Load(); since != nil && time.Since(*since) > listTimeout {
+		// It may be back before awaitInbox notices.
+		ctx, cancel := context.WithTimeout(w.ctx, outageListTimeout)
+		defer cancel()
+		return w.Inbox.PendingIDs(ctx, user)
 	}
 	first, cancel := context.WithTimeout(w.ctx, listTimeout)
 	defer cancel()

@@ -149,6 +149,7 @@ func inCluster(t *testing.T, shared bool, test func(t *testing.T, c *fakeCluster
 			})
 			c.nodes = append(c.nodes, n)
 		}
+		<-time.After(2 * membershipInterval) // virtual time, in which each node notices the others
 		test(t, c)
 	})
 }
@@ -315,6 +316,37 @@ func TestWhisperInTheInboxDoesNotOvertakeAcknowledgedOnes(t *testing.T) {
 		}
 		require.Equal(t, []string{"one", "two", "three"}, bea.received())
 	})
+}
+
+func TestOrderHoldsAsSoonAsTheInboxIsBack(t *testing.T) {
+	inCluster(t, true, func(t *testing.T, c *fakeCluster) {
+		bea := c.nodes[1].connect()
+		c.nodes[1].whispers.downSince.Store(new(time.Now().Add(-time.Minute)))
+		c.nodes[1].stalled.Store(true)
+		c.nodes[0].send("one")
+		c.nodes[1].stalled.Store(false)
+		c.nodes[0].send("two")
+		require.Equal(t, []string{"one", "two"}, bea.received())
+	})
+}
+
+func TestWhisperArrivesAfterItsNodeHasCrashed(t *testing.T) {
+	inCluster(t, true, func(t *testing.T, c *fakeCluster) {
+		bea := c.nodes[1].connect()
+		c.nodes[1].stalled.Store(true)
+		c.nodes[0].send("one")
+		c.nodes[1].stalled.Store(false)
+		require.Empty(t, bea.received())
+		c.nodes[0].believedDead.Store(true)
+		<-time.After(membershipInterval) // virtual time
+		require.Equal(t, []string{"one"}, bea.received())
+	})
+}
+
+func TestWhispersThatArriveTogetherAreSorted(t *testing.T) {
+	d := &Device{queued: []Whisper{{ID: "two", Time: time.Unix(2, 0)}, {ID: "one", Time: time.Unix(1, 0)}}}
+	todo, _ := d.next()
+	require.Equal(t, []string{"one", "two"}, []string{todo.queued[0].ID, todo.queued[1].ID})
 }
 
 func TestInboxIsNotReadWithoutAGap(t *testing.T) {

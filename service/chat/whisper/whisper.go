@@ -3,7 +3,7 @@
 // acknowledges it.
 //
 // [Whispers.Send] accepts a whisper. device.go delivers it to local devices and nodes.go to remote ones. gaps.go
-// finds the whispers that a device has missed, and receipts.go reports delivery to the sender.
+// and stranded.go find the whispers that a device has missed, and receipts.go reports delivery to the sender.
 package whisper
 
 import (
@@ -52,9 +52,9 @@ type Whispers struct {
 	localInbox *Database // the inbox if it is per node, otherwise nil
 	receipts   *receipts
 	settled    settled
-	readers    chan struct{} // semaphore for concurrent inbox reads
-	inboxDown  atomic.Bool   // the last inbox read failed
-	messages   MessageStore  // nil if whispers are not stored as direct messages
+	readers    chan struct{}             // semaphore for concurrent inbox reads
+	downSince  atomic.Pointer[time.Time] // when an inbox read failed; nil once awaitInbox has succeeded
+	messages   MessageStore              // nil if whispers are not stored as direct messages
 
 	mu       sync.Mutex
 	lastSend map[string]chan struct{} // by sender: closed once their last whisper has reached the other nodes
@@ -101,6 +101,9 @@ func New(ctx context.Context, cfg Config) *Whispers {
 				}
 			})
 		})
+	}
+	if w.localInbox == nil && !cfg.Nodes.IsStandalone() {
+		cfg.Tasks.Loop(ctx, w.watchNodes)
 	}
 	rpc.Handle(cfg.Nodes, kindWhisper, w.handleDeliver)
 	rpc.Handle(cfg.Nodes, kindKeep, w.handleStore)
