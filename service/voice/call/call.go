@@ -185,7 +185,11 @@ func (cs *Calls) answer(ctx context.Context, user, id, lineage string, now time.
 	if lineage != "" {
 		to, c.AnsweredBy = Accepted, lineage
 	}
-	c, changed, err := cs.transition(ctx, c, to)
+	changed, err := false, ErrBusy
+	// The shared store does not know a call from its outage before the next renewal.
+	if to != Accepted || cs.table.isLocal(c.ID) || !cs.table.local.hasAccepted(c.From, c.To) {
+		c, changed, err = cs.transition(ctx, c, to)
+	}
 	switch {
 	case errors.Is(err, ErrBusy):
 		return Result{}, wire.Busy.Error("one of you is in another call: hang up first")
@@ -214,12 +218,7 @@ func (cs *Calls) HangUp(ctx context.Context, user, id string) (Result, error) {
 		default:
 			to = Cancelled
 		}
-		current, changed, err := cs.transition(ctx, c, to)
-		if errors.Is(err, sharedstore.ErrUnavailable) {
-			if ended, ok := cs.endWithoutStore(c, to); ok {
-				current, changed, err = ended, true, nil
-			}
-		}
+		current, changed, err := cs.finish(ctx, c, to)
 		if err != nil || changed {
 			return Result{toObject(current)}, asError(err)
 		}
@@ -266,19 +265,18 @@ func asError(err error) error {
 	return err
 }
 
-// find reads a call from its store, falling back to the local table while the store is unavailable.
+// find reads a call from its store, falling back to the local table if the store is unavailable or has lost it.
 func (cs *Calls) find(ctx context.Context, id string) (Call, error) {
 	c, err := cs.table.storeOf(id).Get(ctx, id)
-	if !errors.Is(err, sharedstore.ErrUnavailable) {
-		if known, ok := cs.table.find(id); ok && err == nil && progress(known.State) > progress(c.State) {
-			return known, nil // not yet reported to the store
-		}
-		return c, err
-	}
-	if known, ok := cs.table.find(id); ok {
+	known, ok := cs.table.find(id)
+	switch {
+	case !ok:
+	case err == nil && progress(known.State) > progress(c.State), // not yet reported to the store
+		errors.Is(err, sharedstore.ErrUnavailable),
+		errors.Is(err, ErrNoCall) && !known.State.Finished():
 		return known, nil
 	}
-	return Call{}, err
+	return c, err
 }
 
 // transition changes a call's state and notifies both parties. If the call is no longer in c's state, it is left
@@ -297,6 +295,24 @@ func (cs *Calls) transition(ctx context.Context, c Call, to State) (current Call
 	return current, changed, err
 }
 
+// finish is transition to a final state, also if the store is unavailable or has lost the call.
+func (cs *Calls) finish(ctx context.Context, c Call, to State) (current Call, changed bool, err error) {
+	current, changed, err = cs.transition(ctx, c, to)
+	if errors.Is(err, sharedstore.ErrUnavailable) || errors.Is(err, ErrNoCall) {
+		if ended, ok := cs.endWithoutStore(c, to); ok {
+			return ended, true, nil
+		}
+	}
+	return current, changed, err
+}
+
+// end ends an accepted call that has lost a party.
+func (cs *Calls) end(c Call) {
+	if _, _, err := cs.finish(cs.ctx, c, Ended); err != nil {
+		cs.Log.Debug("failed to end call", "err", err) // watchParties tries again
+	}
+}
+
 // finished reports a finished call, with its duration if this node saw it accepted.
 func (cs *Calls) finished(c Call) {
 	if c.State.Finished() && cs.Config.Finished != nil {
@@ -304,7 +320,7 @@ func (cs *Calls) finished(c Call) {
 	}
 }
 
-// endWithoutStore ends a call while its store is unavailable and schedules a report. It does nothing unless this node
+// endWithoutStore ends a call that its store cannot change, and schedules a report. It does nothing unless this node
 // knows the call in c's state.
 func (cs *Calls) endWithoutStore(c Call, to State) (Call, bool) {
 	known, ok := cs.table.find(c.ID)
@@ -428,14 +444,8 @@ func (cs *Calls) Left(room, user string) {
 		if err != nil || c.State != Accepted {
 			return
 		}
-		if _, offline := cs.reach(cs.ctx, user); offline == nil {
-			return
-		}
-		_, _, err = cs.transition(cs.ctx, c, Ended)
-		if errors.Is(err, sharedstore.ErrUnavailable) {
-			cs.endWithoutStore(c, Ended)
-		} else if err != nil {
-			cs.Log.Warn("failed to end call", "err", err)
+		if _, offline := cs.reach(cs.ctx, user); offline != nil {
+			cs.end(c)
 		}
 	})
 }

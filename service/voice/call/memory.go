@@ -3,6 +3,7 @@ package call
 import (
 	"container/list"
 	"context"
+	"slices"
 	"sync"
 	"time"
 
@@ -164,6 +165,14 @@ func (m *MemoryStore) Withdraw(id string) (Call, bool) {
 	}
 	m.forget(known)
 	return known.Call, true
+}
+
+// hasAccepted reports whether any of the users is in an accepted call.
+func (m *MemoryStore) hasAccepted(users ...string) bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.sweep(m.now())
+	return slices.ContainsFunc(users, m.isInCall)
 }
 
 func (m *MemoryStore) isInCall(user string) bool {

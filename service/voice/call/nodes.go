@@ -1,6 +1,7 @@
 package call
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -19,10 +20,15 @@ const (
 // nodeTimeout limits RPCs to other nodes.
 const nodeTimeout = time.Second
 
-// onRemoteState handles a call state published by another node. It ignores stale ringing states, which arrive after a
-// long partition.
+// onRemoteState handles a call state published by another node.
 func (cs *Calls) onRemoteState(c Call) {
-	if c.State != Ringing || time.Since(c.Expires) < ringingRetention {
+	known, isKnown := cs.table.find(c.ID)
+	switch {
+	case !isKnown && !c.State.Finished() && time.Since(c.Expires) >= ringingRetention:
+		// After a long partition, this node may have seen the call's end and forgotten it.
+	case c.State == Missed && known.State == Accepted:
+		// That node has missed the answer.
+	default:
 		cs.deliver(c)
 	}
 }
@@ -32,6 +38,8 @@ type reachRequest struct {
 	// Room and Except ask for Seated.
 	Room   string `json:"room,omitempty"`
 	Except string `json:"except,omitempty"`
+	// Call asks for that call's state.
+	Call string `json:"call,omitempty"`
 }
 
 type reachResponse struct {
@@ -39,27 +47,50 @@ type reachResponse struct {
 	Name     string `json:"name"`
 	Expected bool   `json:"expected"`         // connected, or may resume
 	Seated   bool   `json:"seated,omitempty"` // connected to Room, by a session of another lineage than Except
+	// Call is the state that the node last sent to its users, or unknownCall. An earlier release leaves it empty.
+	Call State `json:"call,omitempty"`
+}
+
+// unknownCall is the [reachResponse.Call] of a node that does not have the call. It is untyped, because the
+// protocol lists every constant of State.
+const unknownCall = "unknown"
+
+// hasCall reports whether the user is connected or may resume, and still takes the call to be active.
+func (r reachResponse) hasCall() bool {
+	return r.Expected && (r.Seated || r.Call == "" || !r.Call.Finished())
+}
+
+// sawHangUp reports whether the call was ended for everybody. A node that has missed the answer times it out only
+// for its own users.
+func (r reachResponse) sawHangUp() bool {
+	return r.Call == Ended || r.Call == Cancelled || r.Call == Declined
 }
 
 // handleReach reports to another node whether a user is connected here or may resume.
 func (cs *Calls) handleReach(_ context.Context, _ node.Process, req reachRequest) (reachResponse, error) {
-	devices := cs.Hub.Of(req.User)
-	if len(devices) == 0 {
-		return reachResponse{Expected: cs.Hub.Expects(req.User)}, nil
+	response := reachResponse{Expected: cs.Hub.Expects(req.User), Seated: cs.isSeated(req)}
+	if devices := cs.Hub.Of(req.User); len(devices) > 0 {
+		response.Devices, response.Name, response.Expected = len(devices), devices[0].Identify().User.Name, true
 	}
-	return reachResponse{
-		Devices: len(devices), Name: devices[0].Identify().User.Name, Expected: true, Seated: cs.isSeated(req),
-	}, nil
+	if req.Call != "" {
+		known, _ := cs.table.find(req.Call)
+		response.Call = cmp.Or(known.State, unknownCall)
+	}
+	return response, nil
 }
 
-// findUser queries other nodes for a user and returns a response that satisfies has. It tries the nodes listed by
-// presence first and then all of them, since presence is briefly incomplete after a Redis outage.
-func (cs *Calls) findUser(ctx context.Context, req reachRequest, has func(reachResponse) bool) (reachResponse, bool) {
+// query asks other nodes about a user. It tries the nodes listed by presence first and then, unless their responses are
+// enough, all of them, since presence is briefly incomplete after a Redis outage.
+func (cs *Calls) query(ctx context.Context, req reachRequest, enough func([]reachResponse) bool) []reachResponse {
 	ctx, cancel := context.WithTimeout(ctx, nodeTimeout)
 	defer cancel()
 	likely, _ := cs.Hub.NodesOf(ctx, req.User) // nodes missing due to an error are covered by the second round
-	responses := rpc.CallLikely(ctx, cs.Hub.Nodes, likely, kindReach, req,
-		func(responses []reachResponse) bool { return slices.ContainsFunc(responses, has) })
+	return rpc.CallLikely(ctx, cs.Hub.Nodes, likely, kindReach, req, enough)
+}
+
+// findUser queries other nodes for a user and returns a response that satisfies has.
+func (cs *Calls) findUser(ctx context.Context, req reachRequest, has func(reachResponse) bool) (reachResponse, bool) {
+	responses := cs.query(ctx, req, func(responses []reachResponse) bool { return slices.ContainsFunc(responses, has) })
 	if i := slices.IndexFunc(responses, has); i >= 0 {
 		return responses[i], true
 	}
@@ -73,6 +104,22 @@ func (cs *Calls) isExpected(ctx context.Context, user string) bool {
 	}
 	_, expected := cs.findUser(ctx, reachRequest{User: user}, func(r reachResponse) bool { return r.Expected })
 	return expected
+}
+
+// findParties reports whether both parties still have an accepted call on a reachable node, and whether another node
+// knows that it has ended.
+func (cs *Calls) findParties(c Call) (present, ended bool) {
+	present = true
+	for _, user := range []string{c.From, c.To} {
+		local := cs.Hub.Expects(user)
+		found := func(responses []reachResponse) bool {
+			return local || slices.ContainsFunc(responses, reachResponse.hasCall)
+		}
+		responses := cs.query(cs.ctx, reachRequest{User: user, Room: c.Room, Call: c.ID}, found)
+		present = present && found(responses)
+		ended = ended || slices.ContainsFunc(responses, reachResponse.sawHangUp)
+	}
+	return present, ended
 }
 
 // calleeInfo is a user who can be called.

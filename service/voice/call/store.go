@@ -23,6 +23,15 @@ const (
 // Finished reports whether a call in this state is over.
 func (s State) Finished() bool { return s != Ringing && s != Accepted }
 
+// after returns what s means for a call that was in another state. A node that cannot read the store may cancel or
+// decline a call that has been accepted.
+func (s State) after(before State) State {
+	if before == Accepted && s.Finished() {
+		return Ended
+	}
+	return s
+}
+
 // Call is a call from one user to another.
 type Call struct {
 	ID       string // unique, and known only to the two parties

@@ -49,7 +49,7 @@ type knownCall struct {
 
 	accepted   time.Time // when this node saw it accepted; zero before
 	ringsUntil time.Time // by this node's clock
-	absent     time.Time // when a ringing call's caller disconnected; zero if connected
+	absent     time.Time // since when the caller of a ringing call, or a party to an accepted one, is gone; or zero
 
 	// unannounced means that the call was read from the store before its announcement arrived. Only the devices in
 	// shown know about it.
@@ -154,6 +154,7 @@ func (t *table) record(c Call, now time.Time) (updates []Call) {
 		updates = append(updates, between)
 	}
 	if known != nil {
+		c.State = c.State.after(known.call.State)
 		t.remove(known)
 	}
 	noted := &knownCall{call: c, due: now.Add(t.renewInterval)}
@@ -317,15 +318,15 @@ func (t *table) reported(id string, now time.Time) {
 	}
 }
 
-// trackCaller records whether a ringing call's caller is connected and returns how long they have been gone.
-func (t *table) trackCaller(id string, isConnected bool, now time.Time) (absent time.Duration) {
+// trackAbsence records whether the users that a call needs are present, and returns for how long one has been gone.
+func (t *table) trackAbsence(id string, present bool, now time.Time) (absent time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	known := t.calls[id]
 	switch {
 	case known == nil:
 		return 0
-	case isConnected:
+	case present:
 		known.absent = time.Time{}
 		return 0
 	case known.absent.IsZero():
@@ -394,6 +395,11 @@ func (t *table) renewInStore(ctx context.Context, c Call) (Call, error) {
 		return t.local.Renew(ctx, c)
 	}
 	current, err := t.shared.Renew(ctx, c)
+	if err == nil && current.State == Ringing {
+		// A Create that timed out has taken effect, or a failover of the store has lost the answer.
+		current.AnsweredBy = c.AnsweredBy
+		current, _, err = t.shared.Transition(ctx, current, Accepted)
+	}
 	if err != nil {
 		if t.isLocal(c.ID) {
 			return t.local.Renew(ctx, c)

@@ -8,9 +8,9 @@ import (
 	"hubbub/cluster/sharedstore"
 )
 
-// run handles the timers of local users' calls: it times out unanswered calls, renews the leases of accepted ones and
-// retries reports after a store outage. Every node with a party to the call does this and the first one wins, so a call
-// does not depend on the node where it began.
+// run handles the timers of local users' calls: it times out unanswered calls, renews the leases of accepted ones,
+// ends those that have lost a party, and retries reports after a store outage. Every node with a party to the call does
+// this and the first one wins, so a call does not depend on the node where it began.
 func (cs *Calls) run() {
 	timer := time.NewTimer(time.Hour)
 	defer timer.Stop()
@@ -42,6 +42,7 @@ func (cs *Calls) handleDue(known knownCall) {
 		cs.table.forget(c.ID)
 	case c.State == Accepted:
 		cs.renew(c)
+		cs.watchParties(c)
 	case time.Now().Before(known.ringsUntil):
 		cs.watchCaller(c)
 	default:
@@ -53,8 +54,25 @@ func (cs *Calls) handleDue(known knownCall) {
 // unless it has failed.
 func (cs *Calls) watchCaller(c Call) {
 	cs.Tasks.Go(func() {
-		if cs.table.trackCaller(c.ID, cs.isExpected(cs.ctx, c.From), time.Now()) >= cs.Grace {
+		if cs.table.trackAbsence(c.ID, cs.isExpected(cs.ctx, c.From), time.Now()) >= cs.Grace {
 			cs.cancel(c)
+		}
+	})
+}
+
+// watchParties ends an accepted call that one party has not had for the grace period, because they have disconnected or
+// their node has failed or is cut off. The store cannot tell: one party renews the lease, and restores a lost call.
+func (cs *Calls) watchParties(c Call) {
+	cs.Tasks.Go(func() {
+		present, ended := cs.findParties(c)
+		switch {
+		case cs.ctx.Err() != nil:
+		case ended:
+			c.State = Ended
+			cs.deliver(c)
+			cs.table.reportLater(c.ID, time.Now())
+		case cs.table.trackAbsence(c.ID, present, time.Now()) >= DefaultLimits(cs.Grace).Lease:
+			cs.end(c)
 		}
 	})
 }
@@ -91,12 +109,19 @@ func (cs *Calls) renew(c Call) {
 	cs.deliver(current) // notifies only if this node missed the call's end
 }
 
-// report writes a call's final state to the store.
+// report writes a call's final state to the store. If the store has lost an accepted call, it is added, or a node that
+// has missed the end would restore it.
 func (cs *Calls) report(ended Call) {
 	store := cs.table.storeOf(ended.ID)
 	c, err := store.Get(cs.ctx, ended.ID)
-	if err == nil && !c.State.Finished() {
-		_, _, err = store.Transition(cs.ctx, c, ended.State)
+	if errors.Is(err, ErrNoCall) && ended.State == Ended {
+		c = ended
+		c.State = Accepted
+		c, err = store.Renew(cs.ctx, c)
+	}
+	// A call that has timed out here may have been answered on another node.
+	if err == nil && !c.State.Finished() && (c.State == Ringing || ended.State != Missed) {
+		_, _, err = store.Transition(cs.ctx, c, ended.State.after(c.State))
 	}
 	if err == nil || errors.Is(err, ErrNoCall) {
 		cs.table.reported(ended.ID, time.Now())
