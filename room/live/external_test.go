@@ -30,7 +30,13 @@ func TestExternalCommandsWorkFromAnyNode(t *testing.T) {
 
 			about, at, err := from.Moderate(t.Context(), "tea", "ben", room.ModerationRequest{Action: room.Mute})
 			require.NoError(t, err)
-			assert.True(t, about.User == "ben" && !about.Muted && !at.At.IsZero() && !at.Unsaved, "%+v with %+v", about, at)
+			assert.True(
+				t,
+				about.User == "ben" && !about.Muted && !at.At.IsZero() && !at.Unsaved,
+				"%+v with %+v",
+				about,
+				at,
+			)
 			wait.Until(t, "ben is muted", func() bool { p, err := ben.Participant(); return err == nil && p.Muted })
 			require.NoError(t, ben.Update(t.Context(), room.Change{Muted: new(false)}, func(room.Participant) {}))
 

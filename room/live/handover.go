@@ -52,7 +52,8 @@ func (rs *Rooms) NeedNode() bool {
 	for _, r := range rs.all() {
 		r.read(func(*replica.Replica) {
 			core := r.core()
-			needed = needed || r.draining > 0 || r.relays.areClosing() || core.Owns() || core.IsStandby() || core.HasUnsaved()
+			needed = needed || r.draining > 0 || r.relays.areClosing() || core.Owns() || core.IsStandby() ||
+				core.HasUnsaved()
 		})
 	}
 	return needed

@@ -67,7 +67,11 @@ func (r *liveRoom) announceMerge(before *replica.Replica) {
 	r.forceResync()
 	r.broadcastMessages(added[max(0, len(added)-maxChanges):], "")
 	r.emit(replica.Outcome{
-		Entry: replica.Entry{Time: time.Now().UnixMilli(), Command: replica.Command{Kind: replica.Adopt}}, Messages: added,
+		Entry: replica.Entry{
+			Time:    time.Now().UnixMilli(),
+			Command: replica.Command{Kind: replica.Adopt},
+		},
+		Messages: added,
 	})
 }
 

@@ -209,6 +209,11 @@ func TestSurveyIncludesUnresponsiveNodes(t *testing.T) {
 		assert.Equal(t, want, second.survey("tea", replication.Survey{}).Holders, "the other node reports the room")
 		assert.Empty(t, second.survey("coffee", replication.Survey{}).Holders, "the other node reports no such room")
 		c.Split(map[string]int{"a": 1})
-		assert.Equal(t, want, second.survey("coffee", replication.Survey{}).Silent, "while the other node is unresponsive")
+		assert.Equal(
+			t,
+			want,
+			second.survey("coffee", replication.Survey{}).Silent,
+			"while the other node is unresponsive",
+		)
 	})
 }

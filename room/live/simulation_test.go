@@ -102,7 +102,9 @@ func (c *realCluster) Join(s *roomsim.Session, done roomsim.Done) {
 	client.seat, c.clients[s] = NewSeat(s.ID, client, Origin{Sessions: s.Resumes, Lost: s.NodeLost}), client
 	c.request(s, func(ctx context.Context, client *simClient) {
 		_, err := rooms.Join(ctx, client.seat, "tea", JoinRequest{Who: s.Who, Reply: func(j Joined) {
-			c.call(func() { done(client.seat.current().room.replica, replica.Outcome{Participant: j.Participant}, nil) })
+			c.call(
+				func() { done(client.seat.current().room.replica, replica.Outcome{Participant: j.Participant}, nil) },
+			)
 		}})
 		if err != nil {
 			c.call(func() { done(nil, replica.Outcome{}, err) })

@@ -120,7 +120,10 @@ func (r *liveRoom) serve(stream *link.Stream, begin func(replication.Stream) rep
 			break
 		}
 		if !r.rooms.cfg.Guard.Run(func() { r.do(func() { r.receive(id, frame) }) }) && frame.Command != nil {
-			refusal := replication.Reject{Request: frame.Command.Request, Error: r.rooms.cfg.Encoder.EncodeError(errPanicked)}
+			refusal := replication.Reject{
+				Request: frame.Command.Request,
+				Error:   r.rooms.cfg.Encoder.EncodeError(errPanicked),
+			}
 			writeFrame(replication.Frame{Reject: &refusal}, stream)
 		}
 	}

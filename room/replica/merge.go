@@ -81,10 +81,14 @@ func subordinate(s, older Snapshot) Snapshot {
 	}
 	door := doorOf(older.Model.Rules)
 	messages := slices.DeleteFunc(slices.Clone(s.Model.Messages), func(m room.MessageSnapshot) bool {
-		return !slices.Contains(inside, m.Message.User) && door.Admissible(room.JoinRequest{User: m.Message.User}) != nil
+		return !slices.Contains(inside, m.Message.User) &&
+			door.Admissible(room.JoinRequest{User: m.Message.User}) != nil
 	})
 	s.Model = room.Snapshot{
-		Members: members, Messages: messages, Rules: rules, Broadcast: room.Broadcast{Streams: s.Model.Broadcast.Streams},
+		Members:   members,
+		Messages:  messages,
+		Rules:     rules,
+		Broadcast: room.Broadcast{Streams: s.Model.Broadcast.Streams},
 	}
 	s.Stamps = Stamps{Clock: s.Stamps.Clock, Users: maps.Clone(s.Stamps.Users)}
 	for user, t := range s.Stamps.Users {
@@ -192,7 +196,7 @@ func (m *merger) broadcast(own room.Snapshot) {
 			switch i := slices.IndexFunc(keys, func(known room.BroadcastKey) bool { return known.ID == k.ID }); {
 			case stamps[revokedPrefix+k.ID] > side.Stamps.Room[addedPrefix+k.ID]:
 			case i < 0:
-				out.Broadcast.Keys = append(keys, k)
+				out.Broadcast.Keys = append(out.Broadcast.Keys, k)
 			case m.b.Stamps.Room[speakersKey] > m.a.Stamps.Room[speakersKey]:
 				keys[i].ShowSpeakers = k.ShowSpeakers
 			}

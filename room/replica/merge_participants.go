@@ -51,7 +51,10 @@ func (m *merger) participants() {
 			seated = append(seated, r)
 		}
 	}
-	slices.SortStableFunc(seated, func(x, y record) int { return x.Participant.JoinedAt.Compare(y.Participant.JoinedAt) })
+	slices.SortStableFunc(
+		seated,
+		func(x, y record) int { return x.Participant.JoinedAt.Compare(y.Participant.JoinedAt) },
+	)
 	m.demoteSubstitutes(seated, a, b)
 	m.out.Model.Members = nil
 	for _, r := range seated {
@@ -123,7 +126,8 @@ func (m *merger) prevails(x, y record) bool {
 	case x.Written[fieldConnection] != y.Written[fieldConnection]:
 		return x.Written[fieldConnection] > y.Written[fieldConnection]
 	}
-	return x.Participant.State != y.Participant.State && m.present(x.seat.Process) == (x.Participant.State == room.Active)
+	return x.Participant.State != y.Participant.State &&
+		m.present(x.seat.Process) == (x.Participant.State == room.Active)
 }
 
 // copyFields gives r the fields that the other side has written later.
@@ -190,7 +194,8 @@ func (m *merger) demoteSubstitutes(seated []record, a, b map[string]record) {
 				return x.seated && y.seated && x.Participant.Role == room.Host && y.Participant.Role == room.Host
 			}
 			earlier = earlier && host.Participant.ID != r.Participant.ID
-			if host.Participant.ID != r.Participant.ID && (earlier || !isAutomatic(host)) && !together(a) && !together(b) {
+			if host.Participant.ID != r.Participant.ID && (earlier || !isAutomatic(host)) && !together(a) &&
+				!together(b) {
 				seated[i].Participant.Role = room.Speaker
 			}
 		}

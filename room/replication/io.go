@@ -113,7 +113,8 @@ func (in Closed) apply(c *Core) {
 }
 
 func (in Recovered) apply(c *Core) {
-	if latest := c.Latest(); c.Owns() && latest != nil && latest.Room().Info().CreatedAt.Equal(in.State.Model.CreatedAt) {
+	if latest := c.Latest(); c.Owns() && latest != nil &&
+		latest.Room().Info().CreatedAt.Equal(in.State.Model.CreatedAt) {
 		c.leader.merge(in.State)
 		*in.Merged = true
 	}

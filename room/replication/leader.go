@@ -215,7 +215,10 @@ func (l *leader) sequence(command replica.Command) error {
 	if err != nil {
 		return err
 	}
-	if slices.ContainsFunc(outcome.Events, func(e room.Event) bool { return e.Participant.State == room.Reconnecting }) {
+	if slices.ContainsFunc(
+		outcome.Events,
+		func(e room.Event) bool { return e.Participant.State == room.Reconnecting },
+	) {
 		l.planExpiry()
 	}
 	if waits {

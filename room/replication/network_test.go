@@ -257,7 +257,10 @@ func (p *process) call(to *process, timeout time.Duration, handle func(respond f
 func (p *process) Others() (others []node.Member) {
 	for _, other := range p.alive {
 		if other != nil {
-			others = append(others, node.Member{Process: other.self, Draining: other.draining, Capability: node.Current})
+			others = append(
+				others,
+				node.Member{Process: other.self, Draining: other.draining, Capability: node.Current},
+			)
 		}
 	}
 	return others

@@ -1,6 +1,7 @@
 package replication
 
 import (
+	"cmp"
 	"encoding/binary"
 	"encoding/json"
 	"errors"
@@ -187,7 +188,7 @@ func (p *process) handle(out Output) {
 	case Committed:
 		p.deliver(out.Outcome)
 	case Rejected:
-		p.finish(out.Request, fmt.Errorf("%v%s", out.Err, out.Encoded))
+		p.finish(out.Request, cmp.Or(out.Err, errors.New(string(out.Encoded))))
 	case Installed:
 		p.installed(out.Before)
 	case Synced:

@@ -2,6 +2,7 @@ package roomsim
 
 import (
 	"fmt"
+	"strconv"
 	"time"
 
 	"hubbub/room"
@@ -56,7 +57,7 @@ func (w *world) act(step Step) {
 		people := state.Room().Participants()
 		a := &action{
 			Command: replica.Command{Kind: kind}, by: s, model: state.Room(), target: people[step.B%len(people)],
-			choice: step.C / 2, on: step.C%2 == 0, unique: fmt.Sprint(w.serial),
+			choice: step.C / 2, on: step.C%2 == 0, unique: strconv.Itoa(w.serial),
 			promise: make(map[string]string), may: make(map[string]string),
 		}
 		if err := a.fill(w.Now()); err != nil {
@@ -116,7 +117,7 @@ func (a *action) fill(now time.Time) error {
 		a.may[self+".muted"], a.may[self+".screen"] = "on", ""
 	case replica.SetQuality:
 		a.Quality = 32 + 32*(a.choice%2)
-		a.promise["quality"] = fmt.Sprint(a.Quality)
+		a.promise["quality"] = strconv.Itoa(a.Quality)
 	case replica.SetSpeech:
 		a.Speech.Language = []string{"en", "zh"}[a.choice%2]
 		a.promise["language"] = a.Speech.Language

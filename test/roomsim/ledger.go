@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -112,7 +113,7 @@ func fieldsOf(user string) (facts []string) {
 func facts(model *room.Room) map[string]string {
 	s := model.Export()
 	found := map[string]string{
-		"locked": flag(s.Rules.Locked), "inviting": flag(s.Rules.Inviting), "quality": fmt.Sprint(s.Rules.Quality),
+		"locked": flag(s.Rules.Locked), "inviting": flag(s.Rules.Inviting), "quality": strconv.Itoa(s.Rules.Quality),
 		"language": s.Rules.Speech.Language, "recording " + s.Recording.ID: "on",
 	}
 	for _, m := range s.Members {

@@ -102,7 +102,7 @@ func Parse(text string) (s Script, err error) {
 func Shrink(s Script, fails func(Script) bool) Script {
 	for shrunk := true; shrunk; {
 		shrunk = false
-		for i := len(s.Steps) - 1; i >= 0; i-- {
+		for i := range slices.Backward(s.Steps) {
 			for _, keepsTime := range []bool{false, true} {
 				shorter := s
 				shorter.Steps = slices.Delete(slices.Clone(s.Steps), i, i+1)

@@ -73,11 +73,14 @@ func TestPersistentRoomsAreConsistentAcrossNodes(t *testing.T) {
 	require.Equal(t, "host", again.Participant.Role)
 	require.True(t, again.Room.Locked)
 
-	// A node that starts during the outage gets the rooms from its peer.
+	// A node that starts during the outage gets the rooms and the bans from its peer.
 	postgres.Kill()
 	require.NoError(t, two.Kill())
 	c.startAgain(t, two)
 	require.NoError(t, c.awaitConvergence())
+	wait.Until(t, "the node has the bans", func() bool {
+		return two.endpoint().ConnectErrorCode(t, client.ConnectParams{Token: token(t, "dan", "speaker")}) == 0
+	})
 	ben, cleo = two.member(t, "ben"), two.member(t, "cleo")
 	wait.Success(t, "ben is admitted", func() error { return ben.TryJoin("tea") })
 	testclient.WantError(t, cleo.TryJoin("tea"), 403)
