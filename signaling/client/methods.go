@@ -191,6 +191,8 @@ type ChatReceipt struct {
 	ID   string `json:"id"`
 	Seq  int    `json:"seq"`
 	Time int64  `json:"time"` // Unix milliseconds
+	// Unsaved means that only one node of a cluster has the message so far.
+	Unsaved bool `json:"unsaved,omitempty"`
 }
 
 // Chat sends a message to the room. A non-empty nonce makes the call idempotent. In an end-to-end encrypted room it
