@@ -42,16 +42,18 @@ func play(t *testing.T, c testCluster, script roomsim.Script) {
 	t.Helper()
 	sim := &realCluster{testCluster: c, t: t, seed: script.Seed, nodes: make([]*realNode, script.Nodes)}
 	sim.clients = make(map[*roomsim.Session]*simClient)
+	sim.mu.Lock()
+	defer sim.mu.Unlock()
 	sim.Degrade(false)
 	var all []*cluster.Nodes
 	for i := range sim.nodes {
 		sim.Start(i)
 		all = append(all, sim.nodes[i].rooms.nodes)
 	}
-	gossip.Meet(t, all...)
+	sim.yield(func() { gossip.Meet(t, all...) })
 	var history strings.Builder
 	err := roomsim.Run(sim, script, func(format string, args ...any) { fmt.Fprintf(&history, format+"\n", args...) })
-	sim.call(func() { require.NoError(t, err, history.String()) })
+	require.NoError(t, err, history.String())
 }
 
 // realCluster implements roomsim.Cluster.
@@ -63,7 +65,7 @@ type realCluster struct {
 	nodes   []*realNode
 	started int
 	clients map[*roomsim.Session]*simClient
-	mu      sync.Mutex // serializes the calls into the simulation
+	mu      sync.Mutex // held by the simulation, and by each call into it
 }
 
 type realNode struct {
@@ -80,8 +82,13 @@ func (c *realCluster) call(f func()) {
 
 func (*realCluster) Now() time.Time { return time.Now() }
 
-func (*realCluster) Sleep(d time.Duration) {
-	time.Sleep(d)
+func (c *realCluster) Sleep(d time.Duration) { c.yield(func() { time.Sleep(d) }) }
+
+// yield lets the nodes call into the simulation during f, and until they are idle.
+func (c *realCluster) yield(f func()) {
+	c.mu.Unlock()
+	defer c.mu.Lock()
+	f()
 	synctest.Wait()
 }
 
@@ -94,7 +101,7 @@ func (c *realCluster) request(s *roomsim.Session, f func(ctx context.Context, cl
 			f(n.rooms.ctx, client)
 		}
 	})
-	synctest.Wait()
+	c.Sleep(0)
 }
 
 func (c *realCluster) Join(s *roomsim.Session, done roomsim.Done) {
@@ -160,7 +167,7 @@ func (c *realCluster) Drain(node int) {
 	rooms := c.nodes[node].rooms
 	rooms.nodes.SetDraining()
 	rooms.cfg.Tasks.Go(func() { task.Every(rooms.ctx, 50*time.Millisecond, func() { rooms.HandOver(rooms.ctx) }) })
-	synctest.Wait()
+	c.Sleep(0)
 }
 
 func (c *realCluster) Crash(node int) {
@@ -171,7 +178,7 @@ func (c *realCluster) Crash(node int) {
 	n := c.nodes[node]
 	n.stop()
 	go func() { _ = n.rooms.nodes.Close(n.rooms.ctx) }()
-	synctest.Wait()
+	c.Sleep(0)
 }
 
 func (c *realCluster) Start(node int) {
@@ -189,8 +196,7 @@ func (c *realCluster) Start(node int) {
 		Recorder: func() Recorder { return nil },
 	})
 	c.nodes[node] = &realNode{rooms: rooms, stop: stop}
-	require.NoError(c.t, nodes.Start(rooms))
-	synctest.Wait()
+	c.yield(func() { require.NoError(c.t, nodes.Start(rooms)) })
 }
 
 func (c *realCluster) Inspect(node int) (n roomsim.Node) {
@@ -230,11 +236,15 @@ type simClient struct {
 }
 
 func (c *simClient) QuotaKey() quota.Key { return quota.Key{User: c.session.Who.User} }
-func (c *simClient) Connected() bool     { return c.session.Connected() }
 func (*simClient) AcceptsBatches() bool  { return false }
 func (c *simClient) Replaced()           { c.LeftRoom("", roomsim.Replaced) }
 func (c *simClient) Removed()            { c.LeftRoom("", room.Removed) }
 func (*simClient) Ended()                {}
+
+func (c *simClient) Connected() (connected bool) {
+	c.cluster.call(func() { connected = c.session.Connected() })
+	return connected
+}
 
 func (c *simClient) LeftRoom(_ string, reason room.LeaveReason) {
 	c.cluster.call(func() { c.session.End(reason) })

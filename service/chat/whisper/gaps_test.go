@@ -135,11 +135,14 @@ func inCluster(t *testing.T, shared bool, test func(t *testing.T, c *fakeCluster
 			c.inbox = &sharedInbox{Inbox: open()}
 		}
 		for _, name := range []string{"n1", "n2", "n3"} {
+			c.nodes = append(c.nodes,
+				&fakeNode{cluster: c, self: node.Process{Name: name}, handlers: make(map[string]rpc.Handler)})
+		}
+		for _, n := range c.nodes {
 			var inbox Inbox = c.inbox
 			if !shared {
 				inbox = open()
 			}
-			n := &fakeNode{cluster: c, self: node.Process{Name: name}, handlers: make(map[string]rpc.Handler)}
 			ctx, group := tasks.Group(t)
 			log := slog.New(slog.DiscardHandler)
 			n.whispers = New(ctx, Config{
@@ -147,7 +150,6 @@ func inCluster(t *testing.T, shared bool, test func(t *testing.T, c *fakeCluster
 				Hub:    online.NewHub(ctx, online.Config{Nodes: n, Tasks: group, Log: log}),
 				Counts: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "whispers"}, []string{"status"}),
 			})
-			c.nodes = append(c.nodes, n)
 		}
 		<-time.After(2 * membershipInterval) // virtual time, in which each node notices the others
 		test(t, c)

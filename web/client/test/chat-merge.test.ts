@@ -1,7 +1,8 @@
 import fc from "fast-check";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import type { Message } from "../src/core/protocol.js";
-import { ChatLog, PAGE, type HistoryRange } from "../src/messaging/chat-log.js";
+import { PAGE } from "../src/core/chat-limits.js";
+import { ChatLog, type HistoryRange } from "../src/messaging/chat-log.js";
 import { RoomTimeline } from "../src/messaging/room-timeline.js";
 import { fakeBrowser } from "./fakes/browser.js";
 import { enter } from "./fakes/client.js";

@@ -1,4 +1,4 @@
-import { MAX_REMEMBERED, PAGE } from "../messaging/chat-log.js";
+import { MAX_REMEMBERED, PAGE } from "../core/chat-limits.js";
 import { HubbubError } from "../core/errors.js";
 import type { Caption, Message, User } from "../core/protocol.js";
 import type { GroupAgreement } from "./group-agreement.js";

@@ -1,3 +1,4 @@
+import { MAX_REMEMBERED, PAGE } from "../core/chat-limits.js";
 import type { Message } from "../core/protocol.js";
 
 /** Exclusive bounds of `seq`. Without `after`, the newest messages are wanted. */
@@ -15,12 +16,8 @@ export interface ChatLogHandlers {
   changed: () => void;
 }
 
-/** The server's default and maximum for `history`. */
-export const PAGE = 200;
 /** Caps memory use in long-lived tabs. Older messages remain available from `Room.history`. */
 const MAX_MESSAGES = 5_000;
-/** How many messages, and how many captions of an encrypted room, are remembered to recognize a repeat. */
-export const MAX_REMEMBERED = 20_000;
 
 /**
  * A room's chat messages in the server's order. Sequence numbers are contiguous, so gaps are detected and fetched before

@@ -1,9 +1,10 @@
+import { PAGE } from "../core/chat-limits.js";
 import type { Message, Participant, WhisperReceipt } from "../core/protocol.js";
 import type { RequestFn, Result } from "../connection/rpc-types.js";
 import { notHere, type EncryptedChat } from "../encryption/encrypted-chat.js";
 import type { HistoryOptions } from "../media/room-options.js";
 import { asSent } from "../keylink/guard.js";
-import { ChatLog, PAGE } from "./chat-log.js";
+import { ChatLog } from "./chat-log.js";
 import { newNonce } from "./nonce.js";
 
 export interface RoomChatHandlers {
