@@ -189,7 +189,7 @@ func (c *Core) surveyed(in Surveyed) {
 	s.backOff(c.now)
 }
 
-// mayOpenWithout reports whether the room may begin anew although its owner has not released it. Otherwise a stranger
+// mayOpenWithout reports whether the room may be recreated although its owner has not released it. Otherwise a newcomer
 // could enter a locked room whose node is only paused. The directory forgets a dead owner after about the grace period.
 func (c *Core) mayOpenWithout(owner node.Process) bool {
 	for _, command := range c.pending {

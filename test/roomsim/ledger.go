@@ -101,7 +101,7 @@ func wins(fact, value string) bool {
 	return strings.HasSuffix(fact, ".role") && value == string(room.Listener)
 }
 
-// fieldsOf returns the facts that begin anew with each participant of a user.
+// fieldsOf returns the facts that are reset with each new participant of a user.
 func fieldsOf(user string) (facts []string) {
 	for _, field := range []string{"role", "muted", "hand", "screen", "name", "attributes"} {
 		facts = append(facts, user+"."+field)
