@@ -10,13 +10,23 @@ import (
 	"hubbub/room"
 )
 
+// Presence is the relation of a node to the owner that merges.
+type Presence int
+
+// Presences.
+const (
+	Absent    Presence = iota
+	Arriving           // it follows, but may have a state that the owner lacks
+	Contained          // it is the owner, or the owner has its state
+)
+
 // Merge returns the state of a room whose two replicas have diverged, as if one had applied the commands of both by the
-// rules of their kinds. own is the owner's, and present reports whether a node is the owner or follows it. Merging a
-// state that own already contains changes only the version and the position, so a merge can be repeated.
+// rules of their kinds. own is the owner's. Merging a state that own already contains changes only the version and the
+// position, so a merge can be repeated.
 //
 // If the two were opened separately, the older room prevails: see subordinate.
-func Merge(own, other Snapshot, epoch uint64, writer string, present func(node.Process) bool) Snapshot {
-	m := merger{a: own, b: other, present: present}
+func Merge(own, other Snapshot, epoch uint64, writer string, presence func(node.Process) Presence) Snapshot {
+	m := merger{a: own, b: other, presence: presence}
 	if !own.Model.CreatedAt.Equal(other.Model.CreatedAt) {
 		// A room without participants has ended.
 		if len(other.Seats) > 0 && (len(own.Seats) == 0 || other.Model.CreatedAt.Before(own.Model.CreatedAt)) {
@@ -47,7 +57,7 @@ func Merge(own, other Snapshot, epoch uint64, writer string, present func(node.P
 // merger merges b into a.
 type merger struct {
 	a, b, out Snapshot
-	present   func(node.Process) bool
+	presence  func(node.Process) Presence
 	separate  bool   // b was opened without a's state
 	key       string // ID of the merged room's encryption key
 }

@@ -65,7 +65,7 @@ func (m *merger) participants() {
 // user merges the two records of a user.
 func (m *merger) user(a, b record, door *room.Room) record {
 	r, older := a, b
-	if m.prevails(b, a) {
+	if m.prevails(b, a) && !m.isEcho(b, a) {
 		r, older = b, a
 	}
 	rolesDoor := r.door
@@ -119,7 +119,7 @@ func (m *merger) prevails(x, y record) bool {
 		if y.seated {
 			return !m.prevails(y, x)
 		}
-		return y.Gone.Reason == room.TimedOut && m.present(x.seat.Process) &&
+		return y.Gone.Reason == room.TimedOut && m.presence(x.seat.Process) != Absent &&
 			x.Written[fieldConnection] >= y.Written[fieldConnection]
 	case !x.seated:
 		return y.Gone.Reason == room.TimedOut && x.Gone.Reason != room.TimedOut
@@ -127,7 +127,13 @@ func (m *merger) prevails(x, y record) bool {
 		return x.Written[fieldConnection] > y.Written[fieldConnection]
 	}
 	return x.Participant.State != y.Participant.State &&
-		m.present(x.seat.Process) == (x.Participant.State == room.Active)
+		(m.presence(x.seat.Process) != Absent) == (x.Participant.State == room.Active)
+}
+
+// isEcho reports whether b is a join that has reached a former owner late, after its node had the outcome a.
+func (m *merger) isEcho(b, a record) bool {
+	return !m.separate && a.isKnown() && a.seat.Session == b.seat.Session && a.Participant.ID != b.Participant.ID &&
+		m.presence(a.seat.Process) == Contained
 }
 
 // copyFields gives r the fields that the other side has written later.

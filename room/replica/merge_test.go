@@ -14,7 +14,7 @@ import (
 )
 
 func merge(own, other replica.Snapshot) replica.Snapshot {
-	return replica.Merge(own, other, 9, "merger", func(node.Process) bool { return false })
+	return replica.Merge(own, other, 9, "merger", func(node.Process) replica.Presence { return replica.Absent })
 }
 
 // content is a state without what each merge changes, or what only the owner's side decides.
@@ -102,7 +102,13 @@ func TestSubstituteHostStepsDown(t *testing.T) {
 	ben, _ := right.Room().ByUser("ben")
 	require.Equal(t, room.Host, ben.Role)
 
-	merged := replica.Merge(right.Snapshot(), left.Snapshot(), 2, "b", func(node.Process) bool { return true })
+	merged := replica.Merge(
+		right.Snapshot(),
+		left.Snapshot(),
+		2,
+		"b",
+		func(node.Process) replica.Presence { return replica.Contained },
+	)
 	var roles []room.Role
 	for _, m := range merged.Model.Members {
 		roles = append(roles, m.Participant.Role)

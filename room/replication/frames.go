@@ -18,7 +18,7 @@ const mergingGeneration = 8
 //	Hello                       Refused, Want or Welcome
 //	CatchUp (reply to Want)     Welcome
 //	Command                     Entry or Reject
-//	Ack, Status                 Moved, Dismissed
+//	Ack, Status, Dismissed      Moved, Dismissed
 type Frame struct {
 	Hello   *Hello `json:"hello,omitempty"`
 	Refused string `json:"refused,omitempty"`
@@ -33,6 +33,7 @@ type Frame struct {
 	Moved   *ownership.Claim  `json:"moved,omitempty"` // of the new owner
 	Status  *Status           `json:"status,omitempty"`
 	// Dismissed tells an idle follower that the room has ended, or that another node has all of its replica.
+	// The follower confirms it with the same frame.
 	Dismissed bool `json:"dismissed,omitempty"`
 }
 

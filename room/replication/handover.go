@@ -6,6 +6,7 @@ import (
 
 	"hubbub/cluster/node"
 	"hubbub/room"
+	"hubbub/room/replica"
 )
 
 const (
@@ -22,6 +23,7 @@ const (
 type handover struct {
 	to      *follower
 	until   time.Time
+	marked  bool // the log says that a node may be cut off
 	offered bool
 }
 
@@ -42,13 +44,21 @@ func (l *leader) advanceHandover() bool {
 		return false
 	case l.followerOf(h.to.Peer) != h.to || l.due(h.until):
 		l.resume()
-	case h.to.acked >= l.latest.Position().Index:
+	case h.to.acked < l.latest.Position().Index:
+		return false
+	case !h.marked && (len(l.absent) > 0 || l.find(l.isBehind) != nil):
+		// The next owner does not miss a node whose last participant has left, although that node may not know it.
+		h.marked = true
+		_ = l.sequence(replica.Command{Kind: replica.DisconnectNode, From: l.cfg.Self}) // cannot fail
+	default:
 		h.offered = true
 		l.cfg.Emit(Offer{h.to.Peer})
-	default:
-		return false
 	}
 	return true
+}
+
+func (l *leader) isBehind(f *follower) bool {
+	return !f.status.Idle && f.acked < l.latest.Position().Index
 }
 
 // successor returns the follower that stays and has the most participants, or nil. The standby gets the room only once

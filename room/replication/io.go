@@ -53,7 +53,7 @@ type (
 		Wake   bool
 		Bridge *Bridge
 	}
-	// Recovered is a Remnant. The owner merges it if it is of this room, and then sets Merged.
+	// Recovered is a Remnant. The owner merges it if it is of this room, and sets Merged if the room goes on.
 	Recovered struct {
 		State  replica.Snapshot
 		Merged *bool
@@ -100,6 +100,9 @@ func (in Received) apply(c *Core) {
 		c.receive(&in.Frame)
 	} else if f := c.leader.followerOn(in.Stream); f != nil {
 		c.leader.receive(f, &in.Frame)
+	} else if l := c.leader; l != nil && l.takeover == nil && in.Frame.Dismissed {
+		l.forgive(func(a absence) bool { return a.dismissed == in.Stream })
+		l.noteAbsent()
 	}
 }
 
@@ -116,7 +119,7 @@ func (in Recovered) apply(c *Core) {
 	if latest := c.Latest(); c.Owns() && latest != nil &&
 		latest.Room().Info().CreatedAt.Equal(in.State.Model.CreatedAt) {
 		c.leader.merge(in.State)
-		*in.Merged = true
+		*in.Merged = c.leader.latest.Room().Len() > 0
 	}
 }
 

@@ -56,6 +56,8 @@ type takeover struct {
 type absence struct {
 	node  node.Process
 	until time.Time
+	// dismissed, unless 0, is the stream on which the node is to confirm that it has dropped its replica.
+	dismissed Stream
 }
 
 // lead makes this node the owner, or detaches it if the claim is zero.
@@ -72,8 +74,14 @@ func (c *Core) lead(claim ownership.Claim, lost node.Process, blind bool) {
 		l.latest = c.replica
 	}
 	c.leader, c.spare, c.corrupt = l, false, false
-	if lost.Name != "" {
+	switch previous := c.search.followed.Owner; {
+	case lost.Name != "":
 		l.miss(lost)
+	case l.latest == nil:
+	case c.search.tried.Released: // it has ended elsewhere, and any node may continue it
+		l.miss(node.Process{})
+	case previous.Name != "":
+		l.miss(previous)
 	}
 	switch {
 	case l.isDetached():
@@ -175,7 +183,7 @@ func (l *leader) noteAbsent() {
 
 func (l *leader) miss(p node.Process) {
 	if l.followerOf(p) == nil && !slices.ContainsFunc(l.absent, func(a absence) bool { return a.node == p }) {
-		l.absent = append(l.absent, absence{p, l.now.Add(followerGrace)})
+		l.absent = append(l.absent, absence{node: p, until: l.now.Add(followerGrace)})
 	}
 }
 
@@ -269,8 +277,7 @@ func (l *leader) commitUntil(index uint64, saved bool) {
 func (l *leader) merge(other replica.Snapshot) {
 	l.commitAll()
 	if l.latest != nil {
-		isPresent := func(p node.Process) bool { return p == l.cfg.Self || l.followerOf(p) != nil }
-		other = replica.Merge(l.latest.Snapshot(), other, max(l.epoch(), other.Position.Epoch), l.writer, isPresent)
+		other = replica.Merge(l.latest.Snapshot(), other, max(l.epoch(), other.Position.Epoch), l.writer, l.presence)
 	}
 	l.latest = replica.Restore(other)
 	l.install(l.latest, true)
@@ -285,6 +292,16 @@ func (l *leader) merge(other replica.Snapshot) {
 		l.noteAbsent()
 		l.planExpiry()
 	}
+}
+
+func (l *leader) presence(p node.Process) replica.Presence {
+	switch f := l.followerOf(p); {
+	case p == l.cfg.Self || f != nil && f.contained:
+		return replica.Contained
+	case f != nil:
+		return replica.Arriving
+	}
+	return replica.Absent
 }
 
 // endIfEmpty ends a room that no node needs. A detached node only stops sequencing.

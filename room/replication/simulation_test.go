@@ -75,8 +75,12 @@ func TestScripts(t *testing.T) {
 			require.NoError(t, err)
 			script, err := roomsim.Parse(string(text))
 			require.NoError(t, err)
-			if text, err := history(script); err != nil {
-				t.Fatalf("%s\n%v", text, err)
+			for range 50 { // any change of the core shifts the random delays
+				if play(script, nil) != nil {
+					text, err := history(script)
+					t.Fatalf("seed %d\n%s\n%v", script.Seed, text, err)
+				}
+				script.Seed += 2
 			}
 		})
 	}

@@ -60,12 +60,16 @@ func (l *leader) advanceStandby() bool {
 		}
 		if l.find(replaces) != nil || f.status.Leaving && l.standby.invited == (node.Process{}) && !l.hasStayer() {
 			l.send(f.Stream, Frame{Dismissed: true})
-			l.remove(f)
+			l.followers = slices.DeleteFunc(l.followers, func(other *follower) bool { return other == f })
+			l.forgive(func(a absence) bool { return a.node == f.Peer })
+			l.absent = append(l.absent, absence{f.Peer, l.now.Add(followerGrace), f.Stream})
 			return true
 		}
 	}
 	return false
 }
+
+func (l *leader) forgive(match func(absence) bool) { l.absent = slices.DeleteFunc(l.absent, match) }
 
 func (l *leader) hasStayer() bool {
 	return l.find(func(f *follower) bool { return !f.status.Leaving }) != nil

@@ -95,6 +95,7 @@ func (c *Core) receive(frame *Frame) {
 	case frame.Dismissed && c.isBusy():
 		c.leaveUpstream()
 	case frame.Dismissed:
+		c.send(u.stream, Frame{Dismissed: true})
 		if c.replica != nil && c.replica.Room().Len() == 0 {
 			c.leaveRemnant(false)
 		}

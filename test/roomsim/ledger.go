@@ -72,7 +72,8 @@ func (w *write) binds(created time.Time) bool {
 func (l *ledger) check(model *room.Room) error {
 	found, created := facts(model), model.Info().CreatedAt
 	for _, fact := range slices.Sorted(maps.Keys(l.writes)) {
-		if user, _, isField := strings.Cut(fact, "."); isField && found[user] == "" {
+		user, field, isField := strings.Cut(fact, ".")
+		if isField && found[user] == "" || field == "muted" && found["server mute of "+user] == "on" {
 			continue
 		}
 		var last *write

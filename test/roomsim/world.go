@@ -334,6 +334,14 @@ func (w *world) join(user, node int, resumes bool) *Session {
 		s.fetch(state.Room())
 		s.messages = messageIDs(state.Room())
 		w.checkStranger(s)
+		// A join that overlaps a removal may take effect after it, also in a room that it has emptied.
+		late := w.begin(s, []string{"participant " + s.Participant}, "on")
+		if state.Room().Len() == 1 && !slices.Contains(known, s.Participant) {
+			late = append(late, w.begin(s, []string{"encryption key " + s.Who.KeyID}, "on")...)
+		}
+		for _, own := range late {
+			own.began, own.ended = s.began, w.Now()
+		}
 		for _, own := range brings {
 			own.ended = w.Now()
 		}
