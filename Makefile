@@ -268,6 +268,12 @@ bench-release: ## Benchmarks: Compare with an earlier release; RELEASE=v0.1.0 BE
 	$(MAKE) $(RELEASED)
 	$(MAKE) bench BENCHFLAGS="--subjects=lean --baseline=$(RELEASED) $(BENCHFLAGS)"
 
+.PHONY: bench-cluster
+bench-cluster: ## Benchmarks: Compare chat latency and the join rate with an earlier release, on one node and on three (3 min)
+	$(MAKE) $(RELEASED)
+	scripts/install-test-deps all
+	go test -count=1 -v ./test/blackbox/cluster -run=TestSpeed -release=$(CURDIR)/$(RELEASED) | grep -v -E '^ *(===|--- PASS)'
+
 .PHONY: bench-quick
 bench-quick: ## Benchmarks: One short run without large rooms (2 min)
 	$(MAKE) bench RUNS=1 BENCH='50x1 50x3 20open 3x15 calls video joins quiet' BENCHFLAGS="--duration=3s --retries=0"
