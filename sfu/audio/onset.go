@@ -36,7 +36,8 @@ func (o *Onset) Add(p *Packet) {
 	old.release()
 }
 
-// ReplayOnset calls send for the packets of the last 100 ms that lead up to p without a gap, oldest first.
+// ReplayOnset calls send for the packets of the last 100 ms that lead up to p without a gap or a silence, oldest first.
+// Each one delays the voice until the receiver has caught up.
 func (p *Packet) ReplayOnset(send func(*Packet)) {
 	o := p.onset
 	if o == nil {
@@ -47,7 +48,7 @@ func (p *Packet) ReplayOnset(send func(*Packet)) {
 	o.mu.Lock()
 	for i := range onsetPackets {
 		earlier := o.packets[(o.next+onsetPackets-1-i)%onsetPackets]
-		if earlier != nil && earlier.precedes(p, count+1) {
+		if earlier != nil && earlier.precedes(p, count+1) && (earlier.VAD.Voice || earlier.VAD.Contends()) {
 			earlier.Retain()
 			found[count] = earlier
 			count++

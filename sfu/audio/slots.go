@@ -257,15 +257,15 @@ func (s *Slots) forward(now time.Duration, p *Packet) {
 	}
 	if switched || won {
 		stream.rewriter.Interrupt() // which also rejects the packets that it has sent already
-		p.ReplayOnset(func(earlier *Packet) { s.send(earlier.Arrival, now, stream, earlier) })
+		p.ReplayOnset(func(earlier *Packet) { s.send(now, stream, earlier) })
 	}
-	s.send(now, now, stream, p)
+	s.send(now, stream, p)
 }
 
-// send sends a packet in a slot's stream, timed as if it were sent at the time at.
-func (s *Slots) send(at, now time.Duration, stream *slotStream, p *Packet) {
+// send sends a packet in a slot's stream.
+func (s *Slots) send(now time.Duration, stream *slotStream, p *Packet) {
 	counters := &s.queue.Counters
-	seq, timestamp, ok := stream.rewriter.Next(at, p.Position)
+	seq, timestamp, ok := stream.rewriter.Next(now, p.Position)
 	if !ok {
 		counters.Drop(metrics.Late)
 		return

@@ -17,6 +17,11 @@ const (
 	// during silence.
 	maxDriftAfterPause = clockRate / 5
 	maxDrift           = clockRate
+
+	// seam is how much later than due another speaker's first packet may be and still follow the last one without a gap.
+	seam = clockRate / 100
+	// leadDecay divides the passing time, to forget a lead at about the pace of a receiver: 20 ms in 2 s.
+	leadDecay = 100
 )
 
 // Stream rewrites the sequence numbers and timestamps of one slot. It is confined to the sending goroutine.
@@ -24,9 +29,14 @@ const (
 // It adds an offset, chosen at each source switch, to the source's timestamps. If the slot's last packet is recent, the
 // new one follows it seamlessly. Otherwise the timestamp comes from the clock and is always later than the last.
 // Browsers thus conceal nothing but the pause itself.
+//
+// A browser measures jitter against the earliest packet of the last 2 s, and keeps its buffer that large for much longer
+// (libwebrtc's neteq/packet_arrival_history.cc and underrun_optimizer.cc). So a new speaker is never stamped as later
+// than the previous one was: the clock moves ahead by the stream's lead.
 type Stream struct {
 	anchor   int64 // RTP timestamp at anchorAt
 	anchorAt time.Duration
+	lead     int64 // of the earliest recent packet over the clock
 
 	started     bool
 	source      uint64
@@ -80,8 +90,8 @@ func (s *Stream) Next(now time.Duration, p Packet) (seq uint16, timestamp uint32
 	return seq, timestamp, ok
 }
 
-// Interrupt records that packets of the source are left out on purpose. The next one is treated as a switch, so that they
-// do not look like loss.
+// Interrupt records that packets of the source are left out on purpose. The next one is treated as another
+// speaker's, so that they look neither like loss nor like jitter.
 func (s *Stream) Interrupt() { s.interrupted = true }
 
 // late rewrites an out-of-order packet, preserving the reordering.
@@ -104,7 +114,12 @@ func (s *Stream) switchSource(now time.Duration, p Packet) (seq uint16, timestam
 			return 0, 0, false
 		}
 		s.previous, s.previousNewest = s.source, s.newest-s.offset
-		at = s.join(now, 1)
+		at = s.timestamp + s.duration
+		if paused := now-s.sentAt >= pause; paused || s.interrupted {
+			if s.anchor, s.lead = s.anchor+s.lead, 0; paused || s.clock(now) > at+seam {
+				at = max(at, s.clock(now))
+			}
+		}
 	}
 	s.started, s.interrupted = true, false
 	s.source, s.offset = p.Source, next-p.Number
@@ -144,6 +159,7 @@ func (s *Stream) join(now time.Duration, steps int64) int64 {
 
 func (s *Stream) send(now time.Duration, p Packet, number, timestamp int64) (uint16, uint32, bool) {
 	s.merged <<= number - s.newest
+	s.lead = max(timestamp-s.clock(now), s.lead-samples(now-s.sentAt)/leadDecay, 0)
 	s.newest, s.timestamp = number, timestamp
 	s.incoming, s.duration, s.sentAt = p.Timestamp, int64(p.Duration), now
 	return uint16(number), uint32(timestamp), true

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"pgregory.net/rapid"
 )
 
 const ms = time.Millisecond
@@ -82,8 +83,8 @@ func TestStream(t *testing.T) {
 		{"switch after a silence of a day", []step{
 			{0, from(1, 0, 0), 0, 0}, {24 * time.Hour, from(2, 900, 555), 1, 24 * 3600 * 1000},
 		}},
-		{"the clock is behind what was sent", []step{
-			{0, from(1, 0, 0), 0, 0}, {20 * ms, from(1, 1, 180), 1, 180}, {190 * ms, from(2, 0, 0), 2, 200},
+		{"the next source keeps the lead over the clock", []step{
+			{0, from(1, 0, 0), 0, 0}, {20 * ms, from(1, 1, 180), 1, 180}, {190 * ms, from(2, 0, 0), 2, 350},
 		}},
 		{"the clock compensates for immediate switches", []step{
 			{0, from(1, 0, 0), 0, 0}, {100 * ms, from(2, 0, 0), 1, 20},
@@ -174,6 +175,35 @@ func TestStream(t *testing.T) {
 			}
 		})
 	}
+}
+
+// A browser takes a packet for as late as it is compared with the earliest one of the last 2 s.
+func TestTakeoversDoNotLookLikeJitter(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		type arrival struct{ at, lead time.Duration }
+		var now time.Duration
+		var arrivals []arrival
+		s := NewStream(0, 0, 0)
+		for speaker := range uint64(8) {
+			now += time.Duration(rapid.IntRange(0, 500).Draw(t, "pause")) * ms
+			s.Interrupt()
+			replayed := rapid.IntRange(0, 5).Draw(t, "replayed")
+			for i := range replayed + rapid.IntRange(1, 100).Draw(t, "packets") {
+				if i > replayed {
+					now += 20 * ms
+				}
+				_, timestamp, ok := s.Next(now, from(speaker+1, int64(i), 20*i))
+				require.True(t, ok)
+				lead := time.Duration(timestamp)*ms/48 - now
+				for _, earlier := range arrivals {
+					if now-earlier.at < 2*time.Second && earlier.lead-lead > 11*ms {
+						t.Fatalf("packet %d of speaker %d looks %s late", i, speaker, earlier.lead-lead)
+					}
+				}
+				arrivals = append(arrivals, arrival{now, lead})
+			}
+		}
+	})
 }
 
 // Sender reports are the same for merged and plain packets.
