@@ -202,6 +202,9 @@ func (r *Replica) isSuperseded(c *Command) bool {
 	if c.Join == nil {
 		return false
 	}
+	if gone := r.DepartureOf(c.Join.Request.User); gone != nil {
+		return slices.Contains(gone.Seat.Earlier, c.Session)
+	}
 	p, _ := r.model.ByUser(c.Join.Request.User)
 	return slices.Contains(r.seats[p.ID].Earlier, c.Session)
 }

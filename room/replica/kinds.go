@@ -168,6 +168,9 @@ func (w writer) restrict(c *Command, _ *Outcome) {
 }
 
 func (w writer) moderate(c *Command, o *Outcome) {
+	if !c.Moderation.Admin {
+		w.user(w.before.User, fieldModerated)
+	}
 	switch target := o.Participant.User; c.Moderation.Action {
 	case room.Lock:
 		w.room(lockKey)
@@ -221,6 +224,9 @@ func (w writer) broadcast(c *Command, _ *Outcome) {
 		w.room(addedPrefix + b.AddKey.ID)
 	case b.RemoveKey != "":
 		w.room(revokedPrefix + b.RemoveKey)
+		if i := slices.IndexFunc(w.keys, func(k room.BroadcastKey) bool { return k.ID == b.RemoveKey }); i >= 0 {
+			w.room(revokedPrefix + w.keys[i].Secret)
+		}
 	case b.ShowSpeakers != nil:
 		w.room(speakersKey)
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"hubbub/cluster/node"
@@ -63,7 +64,8 @@ type merger struct {
 }
 
 // subordinate reduces a room that was opened without the state of an older one to what newcomers could have brought
-// there: themselves, their messages, and restrictions that affect nobody in the older room.
+// there: themselves, their messages, revocations, and restrictions. Those on users of the older room count only if all
+// moderators had their rights there too.
 func subordinate(s, older Snapshot) Snapshot {
 	if len(s.Seats) == 0 {
 		return Snapshot{}
@@ -72,9 +74,11 @@ func subordinate(s, older Snapshot) Snapshot {
 	for _, m := range older.Model.Members {
 		inside = append(inside, m.Participant.User)
 	}
+	usurped := isUsurped(&s, &older)
 	restrictions := func(all []room.Decision) []room.Decision {
 		return slices.DeleteFunc(slices.Clone(all), func(d room.Decision) bool {
-			return d.State == room.StateUnrestricted || d.State == room.StateUnbanned || slices.Contains(inside, d.User)
+			return d.State == room.StateUnrestricted || d.State == room.StateUnbanned ||
+				usurped && slices.Contains(inside, d.User)
 		})
 	}
 	had := s.Model.Rules
@@ -88,6 +92,9 @@ func subordinate(s, older Snapshot) Snapshot {
 		if older.Config.Guests && m.Granted == "" && m.Participant.Role == room.Host {
 			members[i].Participant.Role = room.Speaker
 		}
+		if usurped && slices.Contains(inside, m.Participant.User) {
+			members[i].Participant.ServerMuted = false
+		}
 	}
 	door := doorOf(older.Model.Rules)
 	messages := slices.DeleteFunc(slices.Clone(s.Model.Messages), func(m room.MessageSnapshot) bool {
@@ -100,12 +107,27 @@ func subordinate(s, older Snapshot) Snapshot {
 		Rules:     rules,
 		Broadcast: room.Broadcast{Streams: s.Model.Broadcast.Streams},
 	}
-	s.Stamps = Stamps{Clock: s.Stamps.Clock, Users: maps.Clone(s.Stamps.Users)}
+	s.Stamps = s.Stamps.clone()
+	maps.DeleteFunc(s.Stamps.Room, func(key string, _ Stamp) bool { return !strings.HasPrefix(key, revokedPrefix) })
 	for user, t := range s.Stamps.Users {
-		t.Written[fieldRole], t.Written[fieldMadeHost], t.Written[fieldExpelled] = -1, 0, 0
+		if t.Written[fieldRole], t.Written[fieldMadeHost] = -1, 0; usurped {
+			t.Written[fieldExpelled] = 0
+		}
 		s.Stamps.Users[user] = t
 	}
 	return s
+}
+
+// isUsurped reports whether somebody has moderated a room as its automatic host, and is no host of the older one.
+func isUsurped(s, older *Snapshot) bool {
+	here, there := recordsOf(s), recordsOf(older)
+	for user, r := range here {
+		if older.Config.Guests && r.Written[fieldModerated] > 0 && r.Granted != room.Host &&
+			there[user].Participant.Role != room.Host {
+			return true
+		}
+	}
+	return false
 }
 
 // doorOf returns an empty room that decides who may join under some rules.
@@ -169,18 +191,33 @@ func (m *merger) lock(out *room.Rules) {
 		}
 		return s.Model.Rules.Locked && written(s, lockKey, s.Model.Rules.LockedAt) >= unlocked
 	}
-	from := b.Model.Rules
+	from, inside := b.Model.Rules, cutOff(a, b)
 	switch {
 	case holds(a, b):
-		from = a.Model.Rules
+		from, inside = a.Model.Rules, cutOff(b, a)
 	case !holds(b, a) && !a.Model.Rules.Locked:
 		from.Locked, from.Inside = false, nil
 	}
 	out.Locked, out.LockedAt = from.Locked, from.LockedAt
+	if from.Locked && len(inside) > 0 {
+		from.Inside = slices.Compact(slices.Sorted(slices.Values(slices.Concat(from.Inside, inside))))
+	}
 	out.Inside = slices.DeleteFunc(slices.Clone(from.Inside), func(user string) bool {
 		expelled := max(a.Stamps.Users[user].Written[fieldExpelled], b.Stamps.Users[user].Written[fieldExpelled])
 		return expelled >= stampOf(from.LockedAt) && !isAdmittedAgain(a, b, user, expelled, from.LockedAt)
 	})
+}
+
+// cutOff returns the users who have timed out on the other side, although they were in the room on theirs all along.
+func cutOff(s, other *Snapshot) (users []string) {
+	for _, m := range s.Model.Members {
+		p, t := m.Participant, other.Stamps.Users[m.Participant.User]
+		if t.Gone != nil && t.Gone.Reason == room.TimedOut && t.Gone.Participant.ID == p.ID &&
+			p.State == room.Active && s.Stamps.Users[p.User].Written[fieldConnection] >= t.Written[fieldConnection] {
+			users = append(users, p.User)
+		}
+	}
+	return users
 }
 
 // isAdmittedAgain reports whether a user who was expelled has come back before the lock, within the same millisecond.
@@ -204,7 +241,7 @@ func (m *merger) broadcast(own room.Snapshot) {
 		for _, k := range side.Model.Broadcast.Keys {
 			keys := out.Broadcast.Keys
 			switch i := slices.IndexFunc(keys, func(known room.BroadcastKey) bool { return known.ID == k.ID }); {
-			case stamps[revokedPrefix+k.ID] > side.Stamps.Room[addedPrefix+k.ID]:
+			case stamps[revokedPrefix+k.ID] > side.Stamps.Room[addedPrefix+k.ID] || stamps[revokedPrefix+k.Secret] > 0:
 			case i < 0:
 				out.Broadcast.Keys = append(out.Broadcast.Keys, k)
 			case m.b.Stamps.Room[speakersKey] > m.a.Stamps.Room[speakersKey]:

@@ -59,19 +59,53 @@ func TestMergeWithAnEarlierStateChangesNothing(t *testing.T) {
 	})
 }
 
-func TestRoomOpenedWithoutStateNeverWins(t *testing.T) {
-	lock := func(w *world, by string) {
-		p, _ := w.BySession(by)
-		w.must(t, replica.Command{
-			Kind: replica.Moderate, Session: by, Participant: p.ID,
-			Moderation: &room.ModerationRequest{By: p.ID, Action: room.Lock},
-		})
+// moderate acts as the user of a session with the same name.
+func (w *world) moderate(t *testing.T, by, target string, action room.Action) {
+	t.Helper()
+	p, _ := w.BySession(by)
+	about, _ := w.Room().ByUser(target)
+	w.must(t, replica.Command{
+		Kind: replica.Moderate, Session: by, Participant: p.ID,
+		Moderation: &room.ModerationRequest{By: p.ID, Target: about.ID, Action: action, Role: room.Listener},
+	})
+}
+
+func TestOnlyAHostOfTheOlderRoomRestrictsItsUsersInASecondOne(t *testing.T) {
+	for _, host := range []string{"ana", "stranger"} {
+		for _, action := range []room.Action{room.SetRole, room.Ban, room.Remove, room.ServerMute} {
+			first := newWorld()
+			first.must(t, join("ana", "ana before", process(0)))
+			first.must(t, join("ben", "ben before", process(0)))
+			first.must(t, replica.Command{Kind: replica.Broadcast, Broadcast: &room.BroadcastChange{
+				AddKey: &room.BroadcastKey{ID: room.ListenLinkID, Secret: "secret"},
+			}})
+			later := first.now.Add(time.Minute)
+			second := &world{Replica: replica.New("lounge", later, config), epoch: 2, now: later}
+			second.must(t, join(host, host, process(1)))
+			second.must(t, join("ben", "ben", process(1)))
+			second.moderate(t, host, "ben", action)
+			second.must(t, replica.Command{
+				Kind: replica.Broadcast, Broadcast: &room.BroadcastChange{RemoveKey: room.ListenLinkID},
+			})
+
+			merged := replica.Restore(merge(first.Snapshot(), second.Snapshot()))
+			assert.Empty(t, merged.Room().Broadcast().Keys)
+			ben, here := merged.Room().ByUser("ben")
+			if host == "ana" {
+				assert.False(t, here && ben.MayPublish(), "%s: %+v", action, ben)
+			} else {
+				assert.Equal(t, room.Standing{}, merged.Room().StandingOf(room.JoinRequest{User: "ben"}), action)
+			}
+		}
 	}
+}
+
+func TestRoomOpenedWithoutStateNeverWins(t *testing.T) {
 	for _, locked := range []bool{true, false} {
 		first := newWorld()
 		first.must(t, join("ana", "ana", process(0)))
 		if locked {
-			lock(first, "ana")
+			first.moderate(t, "ana", "", room.Lock)
 		}
 		second := &world{Replica: replica.New("lounge", first.now.Add(time.Minute), config), epoch: 2}
 		second.now = first.now.Add(time.Minute)
@@ -79,7 +113,7 @@ func TestRoomOpenedWithoutStateNeverWins(t *testing.T) {
 		second.must(t, replica.Command{Kind: replica.Broadcast, Broadcast: &room.BroadcastChange{
 			AddKey: &room.BroadcastKey{ID: room.ListenLinkID, Secret: "the stranger's"},
 		}})
-		lock(second, "stranger")
+		second.moderate(t, "stranger", "", room.Lock)
 		require.Equal(t, room.Host, stranger.Role)
 
 		merged := replica.Restore(merge(second.Snapshot(), first.Snapshot())).Room()
@@ -101,6 +135,7 @@ func TestSubstituteHostStepsDown(t *testing.T) {
 	right.must(t, replica.Command{Kind: replica.Expire})
 	ben, _ := right.Room().ByUser("ben")
 	require.Equal(t, room.Host, ben.Role)
+	right.moderate(t, "ben", "", room.Lock) // which must not shut out the host
 
 	merged := replica.Merge(
 		right.Snapshot(),

@@ -113,6 +113,9 @@ func (r *Replica) Sequence(epoch uint64, writer string, now time.Time, seed [32]
 	if c.Kind == Join && r.isSuperseded(&c) {
 		return Outcome{}, ErrSuperseded
 	}
+	if b := c.Broadcast; b != nil && b.AddKey != nil && r.stamps.Room[revokedPrefix+b.AddKey.Secret] > 0 {
+		c.Broadcast = nil // it was resubmitted after an earlier owner had applied it
+	}
 	if c.Kind == Moderate {
 		now = r.model.NextDecisionTime(time.UnixMilli(now.UnixMilli()))
 	}

@@ -40,7 +40,7 @@ const (
 	unbannedPrefix = "unbanned:"
 	stoppedPrefix  = "stopped:"
 	addedPrefix    = "added:"
-	revokedPrefix  = "revoked:"
+	revokedPrefix  = "revoked:" // also by a secret
 )
 
 // field indexes Trail.Written. New ones are appended.
@@ -59,6 +59,7 @@ const (
 	fieldScreen
 	fieldAttributes
 	fieldRestriction
+	fieldModerated // by this user, as a host
 	fieldCount
 )
 
@@ -117,10 +118,11 @@ type writer struct {
 
 	before  room.Participant // the command's own participant, if it was in the room
 	resumes bool             // a join continues that participant's session
+	keys    []room.BroadcastKey
 }
 
 func (r *Replica) beginWrite(c *Command) writer {
-	w := writer{Replica: r}
+	w := writer{Replica: r, keys: r.model.Broadcast().Keys}
 	if c.Kind != Join || c.Join == nil {
 		w.before, _ = r.model.Participant(c.Participant)
 		return w

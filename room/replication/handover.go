@@ -46,8 +46,8 @@ func (l *leader) advanceHandover() bool {
 		l.resume()
 	case h.to.acked < l.latest.Position().Index:
 		return false
-	case !h.marked && (len(l.absent) > 0 || l.find(l.isBehind) != nil):
-		// The next owner does not miss a node whose last participant has left, although that node may not know it.
+	case !h.marked && (len(l.absent) > 0 || len(l.followers) > 1):
+		// The next owner does not miss a node that has a replica but no participant.
 		h.marked = true
 		_ = l.sequence(replica.Command{Kind: replica.DisconnectNode, From: l.cfg.Self}) // cannot fail
 	default:
@@ -55,10 +55,6 @@ func (l *leader) advanceHandover() bool {
 		l.cfg.Emit(Offer{h.to.Peer})
 	}
 	return true
-}
-
-func (l *leader) isBehind(f *follower) bool {
-	return !f.status.Idle && f.acked < l.latest.Position().Index
 }
 
 // successor returns the follower that stays and has the most participants, or nil. The standby gets the room only once

@@ -138,7 +138,8 @@ func (w *world) checkStranger(s *Session) {
 	// or a user of it may have opened it again.
 	excuses := func(other *Session) bool {
 		return len(w.writes["removals"])+len(w.writes["ban of "+other.Who.User]) > 0 ||
-			other.endedAt.After(w.troubleFrom) || len(other.Resumes) > 0 && !other.began.Before(w.troubleFrom)
+			other.endedAt.After(w.troubleFrom) || len(other.Resumes) > 0 &&
+			(other.joined.IsZero() || !other.joined.Before(w.troubleFrom))
 	}
 	if len(s.Resumes) > 0 || w.Now().Sub(w.troubleFrom) > Grace/2 || !w.stoppedAt.Before(w.troubleFrom) ||
 		slices.ContainsFunc(w.sessions, excuses) {
