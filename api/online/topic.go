@@ -22,27 +22,29 @@ const (
 
 // Topic is a type of event that nodes publish to each other.
 type Topic[T any] struct {
-	hub     *Hub
-	kind    string
-	handler func(T)
+	hub      *Hub
+	kind     string
+	lifetime rpc.Lifetime
+	handler  func(T)
 }
 
 // envelope is an encoded event bound for other nodes.
 type envelope struct {
-	users []string // recipients; nil means all nodes
-	kind  string
-	body  []byte
+	users    []string // recipients; nil means all nodes
+	kind     string
+	body     []byte
+	lifetime rpc.Lifetime
 }
 
 // Subscribe creates the topic for an event kind. handler is called for each event to notify local clients, and must not
 // block. Events travel as JSON, and those from one node arrive in publication order. Subscribe must be called before
 // the node connects to its peers.
-func Subscribe[T any](h *Hub, kind string, handler func(T)) *Topic[T] {
+func Subscribe[T any](h *Hub, kind string, lifetime rpc.Lifetime, handler func(T)) *Topic[T] {
 	rpc.Handle(h.Nodes, kind, func(_ context.Context, _ node.Process, event T) (struct{}, error) {
 		h.Enqueue(func() { handler(event) })
 		return struct{}{}, nil
 	})
-	return &Topic[T]{h, kind, handler}
+	return &Topic[T]{h, kind, lifetime, handler}
 }
 
 // Publish delivers the event locally and to every node where one of the users is connected. A nil users means all
@@ -62,7 +64,7 @@ func (t *Topic[T]) PublishRemote(users []string, event T) {
 		t.hub.Log.Error("failed to encode event", "kind", t.kind, "err", err)
 		return
 	}
-	tryEnqueue(t.hub, t.hub.remote, envelope{users, t.kind, body})
+	tryEnqueue(t.hub, t.hub.remote, envelope{users, t.kind, body, t.lifetime})
 }
 
 // Enqueue runs f in order with local event deliveries. It does not block.
@@ -114,23 +116,29 @@ func (h *Hub) routeRemote() {
 			batch = append(batch, <-h.remote)
 		}
 		shouldSend := h.recipients(batch)
-		present := make(map[node.Process]bool)
+		alive := make(map[node.Process]bool)
+		for _, absent := range h.Nodes.Absent() {
+			alive[absent] = false
+		}
 		for _, other := range h.Nodes.Others() {
-			present[other.Process] = true
-			queue, known := outboxes[other.Process]
+			alive[other.Process] = true
+		}
+		for to, isAlive := range alive {
+			queue, known := outboxes[to]
 			if !known {
-				queue = rpc.NewOutbox(h.Nodes, other.Process, maxQueuedEvents, h.Log)
-				outboxes[other.Process] = queue
+				queue = rpc.NewOutbox(h.Nodes, to, maxQueuedEvents, h.Log)
+				outboxes[to] = queue
 				h.Tasks.Go(func() { queue.Run(h.ctx) })
 			}
 			for _, l := range batch {
-				if shouldSend(l, other.Process) && !queue.Add(l.kind, l.body) {
+				if (isAlive || l.lifetime == rpc.Lasting) && shouldSend(l, to) &&
+					!queue.Add(l.kind, l.body, l.lifetime) && isAlive {
 					h.countDropped()
 				}
 			}
 		}
 		for gone, queue := range outboxes {
-			if !present[gone] {
+			if _, mayReturn := alive[gone]; !mayReturn {
 				queue.Close()
 				delete(outboxes, gone)
 			}

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
@@ -14,6 +15,7 @@ import (
 	"hubbub/cluster/node"
 	"hubbub/cluster/rpc"
 	"hubbub/test/gossip"
+	"hubbub/test/simnet"
 	"hubbub/test/tasks"
 	"hubbub/test/wait"
 )
@@ -60,8 +62,8 @@ func TestEventsReachRecipientNodesInOrder(t *testing.T) {
 			Lost:    prometheus.NewCounter(prometheus.CounterOpts{Name: "lost"}),
 			Log:     slog.New(slog.DiscardHandler),
 		})
-		lists = Subscribe(hub, "lists", func(news []int) { here <- news[0] })
-		single = Subscribe(hub, "single", func(int) {})
+		lists = Subscribe(hub, "lists", rpc.Lasting, func(news []int) { here <- news[0] })
+		single = Subscribe(hub, "single", rpc.Momentary, func(int) {})
 	})
 	others := make(map[string]chan int)
 	for _, name := range []string{"b", "c"} {
@@ -102,4 +104,38 @@ func TestEventsReachRecipientNodesInOrder(t *testing.T) {
 	for name, heard := range others {
 		require.Equal(t, most, wait.Receive(t, "the last news at "+name, heard))
 	}
+}
+
+func TestLastingEventsOutlastAPartition(t *testing.T) {
+	t.Parallel()
+	simnet.Test(t, func(t *testing.T, network *simnet.Network) {
+		ctx, group := tasks.Group(t)
+		var all []*cluster.Nodes
+		var lasting, momentary *Topic[int]
+		received := make(chan int, 100)
+		for _, name := range []string{"receiver", "sender"} {
+			nodes := gossip.Listen(t, network, name, all...)
+			hub := NewHub(ctx, Config{
+				Nodes: nodes, Tasks: group, Log: slog.New(slog.DiscardHandler),
+				Lost: prometheus.NewCounter(prometheus.CounterOpts{Name: "lost"}),
+			})
+			lasting = Subscribe(hub, "lasting", rpc.Lasting, func(n int) { received <- n })
+			momentary = Subscribe(hub, "momentary", rpc.Momentary, func(n int) { received <- -n })
+			require.NoError(t, nodes.Start(gossip.NoRooms{}))
+			all = append(all, nodes)
+		}
+		gossip.Meet(t, all...)
+		network.Split(map[string]int{"receiver": 1})
+		for n := range 3 {
+			lasting.PublishRemote(nil, n+1)
+			momentary.PublishRemote(nil, n+1)
+			time.Sleep(time.Minute)
+		}
+		network.Split(nil)
+		gossip.Meet(t, all...)
+		momentary.PublishRemote(nil, 4)
+		for _, want := range []int{1, 2, 3, -4} {
+			require.Equal(t, want, wait.Receive(t, "the next event", received))
+		}
+	})
 }

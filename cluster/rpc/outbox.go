@@ -26,12 +26,27 @@ type Outbox struct {
 	queue chan outboxEvent
 	send  func(context.Context, outboxEvent) error
 	alive func() bool
-	log   *slog.Logger
+	// absent reports whether the node is believed dead, but may return.
+	absent func() bool
+	deadAt time.Time // when it was last found not alive
+	log    *slog.Logger
 }
 
+// Lifetime says what becomes of an event for a node that is believed dead.
+type Lifetime bool
+
+const (
+	// Momentary events are dropped, because they would mislead later.
+	Momentary Lifetime = false
+	// Lasting events wait while the node is [Peers.Absent]. Its clients may still be connected, and cannot notice a loss.
+	Lasting Lifetime = true
+)
+
 type outboxEvent struct {
-	kind string
-	body json.RawMessage
+	kind     string
+	body     json.RawMessage
+	lifetime Lifetime
+	at       time.Time
 }
 
 // NewOutbox returns an Outbox that holds up to capacity events. The caller runs [Outbox.Run].
@@ -46,14 +61,15 @@ func NewOutbox(n Peers, to node.Process, capacity int, log *slog.Logger) *Outbox
 			_, found := n.Find(to)
 			return found
 		},
-		log: log.With("node", to.Name),
+		absent: func() bool { return slices.Contains(n.Absent(), to) },
+		log:    log.With("node", to.Name),
 	}
 }
 
 // Add queues an event without blocking. It returns false if the queue is full.
-func (o *Outbox) Add(kind string, body json.RawMessage) bool {
+func (o *Outbox) Add(kind string, body json.RawMessage, lifetime Lifetime) bool {
 	select {
-	case o.queue <- outboxEvent{kind, body}:
+	case o.queue <- outboxEvent{kind, body, lifetime, time.Now()}:
 		return true
 	default:
 		return false
@@ -66,6 +82,9 @@ func (o *Outbox) Close() { close(o.queue) }
 // Run delivers events until the Outbox is closed. After ctx ends, it discards them.
 func (o *Outbox) Run(ctx context.Context) {
 	for e := range o.queue {
+		if !o.deadAt.IsZero() && !o.alive() && !o.absent() {
+			continue
+		}
 		for e.kind != "" {
 			var next outboxEvent // the first event that could not be merged
 			e.body = slices.Clone(e.body)
@@ -95,7 +114,7 @@ func (e *outboxEvent) hasElements() bool {
 
 // deliver retries until the node accepts the event, keeps rejecting it or leaves the cluster.
 func (o *Outbox) deliver(ctx context.Context, e outboxEvent) {
-	for rejections := 0; ; {
+	for rejections := 0; e.lifetime == Lasting || e.at.After(o.deadAt); {
 		attempt, cancel := context.WithTimeout(ctx, outboxTimeout)
 		err := o.send(attempt, e)
 		cancel()
@@ -115,7 +134,9 @@ func (o *Outbox) deliver(ctx context.Context, e outboxEvent) {
 			return
 		}
 		if !o.alive() {
-			return // its clients catch up when they reconnect to another node
+			if o.deadAt = time.Now(); !o.absent() && !o.alive() {
+				return // its clients catch up when they reconnect to another node
+			}
 		}
 	}
 }

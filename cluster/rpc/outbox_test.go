@@ -13,8 +13,8 @@ import (
 
 func TestOutboxMergesOnlyNonEmptyArrays(t *testing.T) {
 	for _, pair := range [][2]string{{"[]", "[1]"}, {"[1]", "[]"}, {"[1]", "null"}, {"{}", "{}"}} {
-		e := outboxEvent{"list", []byte(pair[0])}
-		require.False(t, e.merge(outboxEvent{"list", []byte(pair[1])}), pair)
+		e := outboxEvent{kind: "list", body: []byte(pair[0])}
+		require.False(t, e.merge(outboxEvent{kind: "list", body: []byte(pair[1])}), pair)
 	}
 }
 
@@ -44,10 +44,10 @@ func TestOutboxDropsOnlyRepeatedlyRejectedEvents(t *testing.T) {
 					}
 					return nil
 				}
-				require.True(t, o.Add("list", []byte("[1]")))
-				require.True(t, o.Add("list", []byte("[2]")))
-				require.True(t, o.Add("object", []byte("{}")))
-				require.False(t, o.Add("object", []byte("{}")), "the queue is full")
+				require.True(t, o.Add("list", []byte("[1]"), Momentary))
+				require.True(t, o.Add("list", []byte("[2]"), Momentary))
+				require.True(t, o.Add("object", []byte("{}"), Momentary))
+				require.False(t, o.Add("object", []byte("{}"), Momentary), "the queue is full")
 				o.Close()
 				o.Run(t.Context())
 				require.Equal(t, append(slices.Repeat([]string{"[1,2]"}, c.attempts), "{}"), sent)

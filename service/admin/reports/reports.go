@@ -16,6 +16,7 @@ import (
 	"hubbub/api/online"
 	"hubbub/api/userdata"
 	"hubbub/api/wire"
+	"hubbub/cluster/rpc"
 	"hubbub/internal/policy"
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
@@ -86,7 +87,7 @@ func New(ctx context.Context, cfg Config) *Service {
 		userLimit:    quota.NewLimiter[string](userEvery, userBurst),
 		networkLimit: quota.NewNetworkLimiter(networkEvery, networkBurst),
 	}
-	s.changes = online.Subscribe(cfg.Hub, kindChanged, s.notify)
+	s.changes = online.Subscribe(cfg.Hub, kindChanged, rpc.Lasting, s.notify)
 	cfg.Tasks.Loop(ctx, func() {
 		task.Every(ctx, sweepInterval, func() {
 			err := s.store.Sweep(ctx, time.Now())

@@ -15,6 +15,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/online"
 	"hubbub/api/wire"
+	"hubbub/cluster/rpc"
 	"hubbub/internal/policy"
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
@@ -110,7 +111,7 @@ func New(ctx context.Context, cfg Config) *Service {
 		typingLimit:      quota.NewNetworkLimiter(time.Second/typingPerSecond, typingBurst),
 		activity:         make(map[postdb.ID]activity),
 	}
-	s.events = online.Subscribe(s.Hub, kindEvents, s.handleEvents) // before the store resumes an erasure
+	s.events = online.Subscribe(s.Hub, kindEvents, rpc.Lasting, s.handleEvents) // before the store resumes an erasure
 	s.store = postdb.New(
 		ctx,
 		postdb.Config{

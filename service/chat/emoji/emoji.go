@@ -12,6 +12,7 @@ import (
 	"hubbub/api/module"
 	"hubbub/api/online"
 	"hubbub/api/wire"
+	"hubbub/cluster/rpc"
 	"hubbub/internal/policy"
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
@@ -62,7 +63,7 @@ func New(cfg Config) *Service {
 	return &Service{
 		cfg:     cfg,
 		changes: quota.NewLimiter[string](changeInterval, changeBurst),
-		changed: online.Subscribe(cfg.Hub, kindChanged, func(event emojiChangedEvent) {
+		changed: online.Subscribe(cfg.Hub, kindChanged, rpc.Lasting, func(event emojiChangedEvent) {
 			frame := noticeChanged.Frame(event)
 			for _, c := range cfg.Hub.All() {
 				c.Send(online.NoSender, frame)

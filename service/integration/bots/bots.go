@@ -90,7 +90,7 @@ func New(ctx context.Context, cfg Config) *Bots {
 		cfg: cfg, store: botdb.New(cfg.DB), queue: make(chan Message, maxQueued), permits: quota.NewPool(maxQueued),
 		dropLog: rate.Sometimes{Interval: time.Minute}, seen: seen,
 	}
-	b.events = online.Subscribe(cfg.Hub, kindCommand, func(n botEvent) {
+	b.events = online.Subscribe(cfg.Hub, kindCommand, rpc.Momentary, func(n botEvent) {
 		for _, c := range cfg.Hub.Of(n.Bot) {
 			c.Send(n.From, n.Frame)
 		}

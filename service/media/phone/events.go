@@ -5,6 +5,7 @@ import (
 
 	"hubbub/api/online"
 	"hubbub/api/wire"
+	"hubbub/cluster/rpc"
 )
 
 // The states of an outgoing call, and the reasons for its end. The values are part of the protocol.
@@ -46,7 +47,7 @@ func (s *Service) notify(q dialRequest, state, reason string) {
 
 // subscribe delivers the notifications about calls to this node's clients.
 func subscribe(hub *online.Hub) *online.Topic[userEvent] {
-	return online.Subscribe(hub, kindCallEvent, func(e userEvent) {
+	return online.Subscribe(hub, kindCallEvent, rpc.Momentary, func(e userEvent) {
 		for _, c := range hub.Of(e.User) {
 			c.Send(online.NoSender, e.Frame)
 		}

@@ -11,6 +11,7 @@ import (
 	"hubbub/api/module"
 	"hubbub/api/online"
 	"hubbub/api/wire"
+	"hubbub/cluster/rpc"
 	"hubbub/internal/policy"
 	"hubbub/internal/task"
 )
@@ -69,7 +70,7 @@ type Service struct {
 // New starts a Service that runs until ctx is done. Call it before the node joins the cluster.
 func New(ctx context.Context, cfg Config) *Service {
 	s := &Service{cfg: cfg, wake: make(chan struct{}, 1), subscribers: make(map[caller.Seat]struct{})}
-	s.topic = online.Subscribe(cfg.Hub, kindChanged, func(accounts []string) {
+	s.topic = online.Subscribe(cfg.Hub, kindChanged, rpc.Lasting, func(accounts []string) {
 		cfg.Index.invalidate(accounts...)
 		s.Changed()
 	})

@@ -88,7 +88,7 @@ type Calls struct {
 // New starts the call service, which runs until ctx is done.
 func New(ctx context.Context, cfg Config) *Calls {
 	cs := &Calls{Config: cfg, ctx: ctx, table: newTable(cfg.Store, cfg.Grace), stale: make(chan struct{}, 1)}
-	cs.states = online.Subscribe(cfg.Hub, kindCall, cs.onRemoteState)
+	cs.states = online.Subscribe(cfg.Hub, kindCall, rpc.Momentary, cs.onRemoteState)
 	rpc.Handle(cfg.Hub.Nodes, kindReach, cs.handleReach)
 	cfg.Access.Watch(func() { task.Wake(cs.stale) })
 	cfg.Tasks.Loop(ctx, cs.run)

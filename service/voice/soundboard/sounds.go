@@ -16,6 +16,7 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/online"
 	"hubbub/api/wire"
+	"hubbub/cluster/rpc"
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/blob"
@@ -110,11 +111,11 @@ func New(ctx context.Context, cfg Config) *Sounds {
 		byUser:  quota.NewLimiter[string](userInterval, userBurst),
 		byRoom:  quota.NewLimiter[string](roomInterval, roomBurst),
 	}
-	s.played = online.Subscribe(cfg.Hub, kindPlayed, func(n playedEvent) {
+	s.played = online.Subscribe(cfg.Hub, kindPlayed, rpc.Momentary, func(n playedEvent) {
 		s.byRoom.AdmitAmount(time.Now(), n.Room, 1)
 		s.notifyLocal(n)
 	})
-	s.changed = online.Subscribe(cfg.Hub, kindChanged, func(name string) {
+	s.changed = online.Subscribe(cfg.Hub, kindChanged, rpc.Lasting, func(name string) {
 		frame := noticeChanged.Frame(soundsChangedEvent{Room: name})
 		for _, c := range cfg.Hub.In(name) {
 			c.Send(online.NoSender, frame)

@@ -22,6 +22,7 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/online"
 	"hubbub/api/wire"
+	"hubbub/cluster/rpc"
 	"hubbub/internal/policy"
 	"hubbub/internal/quota"
 	"hubbub/internal/task"
@@ -103,9 +104,9 @@ func New(ctx context.Context, cfg Config) *Service {
 		byID: make(map[string]*whisper), bySeat: make(map[caller.Seat][]*member), awaited: make(map[string][]*whisper),
 	}
 	cfg.Observe(s)
-	s.retries = online.Subscribe(cfg.Hub, kindRetry, s.onRetry)
-	s.events = online.Subscribe(cfg.Hub, kindAside, s.onEvent)
-	s.indicators = online.Subscribe(cfg.Hub, kindWhispering, s.onIndicator)
+	s.retries = online.Subscribe(cfg.Hub, kindRetry, rpc.Momentary, s.onRetry)
+	s.events = online.Subscribe(cfg.Hub, kindAside, rpc.Momentary, s.onEvent)
+	s.indicators = online.Subscribe(cfg.Hub, kindWhispering, rpc.Momentary, s.onIndicator)
 	stale := make(chan struct{}, 1)
 	cfg.Access.Watch(func() { task.Wake(stale) })
 	cfg.Tasks.Loop(ctx, func() { s.recheckLoop(ctx, stale) })
