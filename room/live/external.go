@@ -111,10 +111,11 @@ func (rs *Rooms) executeOnOwner(ctx context.Context, a externalCommand) (externa
 	}
 	claim, known := rs.nodes.Directory.Known(a.Room)
 	if !known || claim.Owner == rs.self {
-		if here == nil {
+		if here != nil {
+			here.do(func() { here.step(replication.Invited{Wake: true}) }) // it may be the standby
+		} else if _, held := rs.findOrphan(a.Room, true); !held {
 			return externalResult{}, ErrEmptyRoom
 		}
-		here.do(func() { here.step(replication.Invited{Wake: true}) }) // it may be the standby
 		return externalResult{}, errNotOwner
 	}
 	resp, err := rpc.Call[externalResponse](ctx, rs.nodes, claim.Owner, kindExternal, a)

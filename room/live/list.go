@@ -118,7 +118,9 @@ func (rs *Rooms) queryRoster(ctx context.Context, q rosterRequest) rosterRespons
 	}
 	claim, known := rs.nodes.Directory.Known(q.Room)
 	if !known {
-		return rosterResponse{}
+		if claim.Owner, known = rs.findOrphan(q.Room, false); !known {
+			return rosterResponse{}
+		}
 	}
 	owner, alive := rs.nodes.Members.Find(claim.Owner.Name)
 	if !alive {

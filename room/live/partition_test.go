@@ -3,6 +3,7 @@ package live
 import (
 	"fmt"
 	"runtime"
+	"slices"
 	"syscall"
 	"testing"
 	"testing/synctest"
@@ -59,6 +60,23 @@ func TestRoomOutlivesItsOnlyNode(t *testing.T) {
 		require.NoError(t, err)
 		assert.True(t, ben.ID == before.ID && ben.ServerMuted, "%+v", ben)
 		nodes[1].read("tea", func(state *replica.Replica) { assert.Len(t, state.Room().History(0, 0, 0), 1) })
+	})
+}
+
+func TestCommandFromOutsideFindsTheStandby(t *testing.T) {
+	inCluster(t, func(t *testing.T, c testCluster) {
+		nodes := c.start(t, "a", "b", "c")
+		openTea(t, "ana", nodes...)
+		synctest.Wait()
+		outsider := nodes[slices.IndexFunc(nodes, func(rooms *Rooms) bool { return rooms.find("tea") == nil })]
+		c.Split(map[string]int{"a": 1})
+		time.Sleep(10 * time.Second)
+		users, _ := outsider.Roster(t.Context(), "tea")
+		assert.Len(t, users, 1)
+		_, _, err := outsider.Moderate(t.Context(), "tea", "", room.ModerationRequest{Action: room.Lock})
+		require.NoError(t, err)
+		c.Split(nil)
+		wait.Until(t, "the lock has reached the first node", func() bool { return nodes[0].IsLocked("tea") })
 	})
 }
 

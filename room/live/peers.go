@@ -183,6 +183,16 @@ func (rs *Rooms) survey(name string, s replication.Survey) replication.Surveyed 
 	return found
 }
 
+// findOrphan returns a node that holds a room whose owner has failed. With wake, the holders take it over.
+func (rs *Rooms) findOrphan(name string, wake bool) (holder node.Process, found bool) {
+	if last, valid := rs.nodes.Directory.Last(name); !valid && last.Epoch > 0 && !last.Released {
+		if all := rs.survey(name, replication.Survey{Lost: last.Owner, Wake: wake}).Holders; len(all) > 0 {
+			return all[0], true
+		}
+	}
+	return holder, false
+}
+
 type inviteRequest struct {
 	Claim  ownership.Claim `json:"claim"`
 	Bridge bool            `json:"bridge,omitempty"`

@@ -76,9 +76,10 @@ func (c *Core) leaveUpstream() {
 	}
 }
 
+// loseUpstream suspects the owner, unless the room is empty: it closes the streams then, perhaps before Dismissed is read.
 func (c *Core) loseUpstream() {
 	u := c.upstream
-	if c.leaveUpstream(); u.welcomed {
+	if c.leaveUpstream(); u.welcomed && c.replica.Room().Len() > 0 {
 		c.search.lost = u.claim
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"hubbub/api/caller"
@@ -54,12 +55,12 @@ func (in moderateParams) Escalation(caller.Caller) policy.Action {
 
 // moderationResult confirms a moderator's action.
 type moderationResult struct {
-	// In a cluster: the action is in effect, but neither a second node nor the database has it yet. It is lost if the
-	// node fails before then.
+	// The action is in effect, but is lost if the node fails now: the database does not have it yet, or, if it is not
+	// stored there, no second node of the cluster.
 	Unsaved bool `json:"unsaved,omitempty"`
 }
 
-// saveTimeout limits the wait for the database when no second node has an action.
+// saveTimeout limits the wait for the database.
 const saveTimeout = time.Second
 
 // moderate mutes, removes or bans a participant, lowers its hand, or gives it another role. It is
@@ -81,20 +82,25 @@ func (s *Service) moderate(ctx context.Context, c caller.Request, in moderatePar
 func (s *Service) apply(
 	ctx context.Context, c caller.Request, in caller.RoomParams, user string, o room.ModerationRequest, reason string,
 ) (any, error) {
+	name, _ := in.Target(c.Caller)
 	began, unsaved := time.Now(), false
+	stored := s.isPersistent(name) && slices.Contains(storedActions, o.Action)
 	err := s.applyThen(ctx, c, in, user, o, reason, func(_ live.Person, r live.Receipt) {
-		if unsaved = r.Unsaved; !unsaved {
-			c.Reply(moderationResult{})
+		// A live room adopts stored restrictions, but no promotion.
+		if unsaved = r.Unsaved && o.Action == room.SetRole && o.Role != room.Listener; !stored {
+			c.Reply(moderationResult{Unsaved: r.Unsaved})
 		}
 	})
-	if err != nil || !unsaved {
+	if err != nil || !stored {
 		return nil, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, saveTimeout)
 	defer cancel()
-	name, _ := in.Target(c.Caller)
-	return moderationResult{Unsaved: !s.cfg.Catalog.AwaitSaved(ctx, name, began)}, nil
+	return moderationResult{Unsaved: !s.cfg.Catalog.AwaitSaved(ctx, name, began) || unsaved}, nil
 }
+
+// storedActions outlast a persistent room's occupancy, which a second replica does not.
+var storedActions = []room.Action{room.Ban, room.SetRole, room.Lock, room.Unlock, room.OpenInvites, room.CloseInvites}
 
 // applyThen is apply without a response. then gets the target's previous state and must not block.
 func (s *Service) applyThen(

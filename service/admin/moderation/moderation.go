@@ -129,7 +129,7 @@ func (s *Service) Module() module.Module {
 			caller.ServeInline[struct{}](
 				"set_caption_settings", policy.Moderate, s.setCaptionSettings, wire.NeedsConnection),
 			caller.ServeInline[moderationResult]("change_key", policy.Moderate, s.changeKey, wire.NeedsConnection),
-			caller.ServeInline[struct{}]("close_room", policy.Moderate, s.closeRoom),
+			caller.ServeInline[moderationResult]("close_room", policy.Moderate, s.closeRoom),
 			caller.ServeInline[objects.Interior]("inspect_room", policy.Moderate, s.inspectRoom, wire.LargeResponse),
 			caller.ServeInline[inviteResult]("invite", policy.Invite, s.invite),
 		},

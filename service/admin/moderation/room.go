@@ -23,14 +23,18 @@ func (s *Service) closeRoom(ctx context.Context, c caller.Request, in caller.Roo
 	if err := s.cfg.Catalog.MayChange(name, c.QuotaKey); err != nil {
 		return nil, err
 	}
+	var last live.Receipt // a node that has the last removal has all
 	order := func(user string) error {
 		o := room.ModerationRequest{Action: room.Remove, Closing: true}
 		if outside {
-			_, _, err := s.cfg.Rooms.Moderate(ctx, name, user, o)
+			_, receipt, err := s.cfg.Rooms.Moderate(ctx, name, user, o)
+			if err == nil {
+				last = receipt
+			}
 			return err
 		}
 		o.Target, o.Admin = s.cfg.Rooms.FindUser(name, user).ID, c.RankIn(name) >= policy.Moderator
-		return seatOf(c).Moderate(ctx, o, func(live.Person, live.Receipt) {})
+		return seatOf(c).Moderate(ctx, o, func(_ live.Person, r live.Receipt) { last = r })
 	}
 	removed := 0
 	for range closeRounds {
@@ -57,12 +61,12 @@ func (s *Service) closeRoom(ctx context.Context, c caller.Request, in caller.Roo
 		if outside && !s.isPersistent(name) {
 			return nil, caller.ErrRoomEmpty
 		}
-		return struct{}{}, nil
+		return moderationResult{}, nil
 	}
 	s.cfg.Catalog.Moderated(name, c.Identity, room.ModerationRequest{Action: roomcatalog.Closed}, live.Person{}, "",
 		time.Now())
 	c.LogAction("room closed", "room", name, "by", c.User.ID, "users", removed)
-	return struct{}{}, nil
+	return moderationResult{Unsaved: last.Unsaved}, nil
 }
 
 // inspectRoom returns a room's participants and their connection quality. It requires a host or a token with `admin`.

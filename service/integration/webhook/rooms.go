@@ -52,6 +52,8 @@ func (h *Hooks) OnEvents(name string, at time.Time, events []room.Event, message
 			}
 		}
 		for _, m := range messages {
+			// After a partition, the owner also reports the messages of the other side.
+			tx.ids[eventKey(string(messageCreated), m.ID)] = idPrefix + strings.ToUpper(m.ID)
 			data := messageData{Room: name, Message: objects.MessageOf(m), Automatic: automatic}
 			if err := emitMessage(
 				tx, messageCreated, aboutRoom+name, m.ID, webhookdb.Message{Author: m.User}, data,

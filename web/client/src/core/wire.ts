@@ -1153,8 +1153,8 @@ export interface Message {
 /** Confirms a moderator's action. */
 export interface ModerationResult {
   /**
-   * In a cluster: the action is in effect, but neither a second node nor the database has it yet.
-   * It is lost if the node fails before then.
+   * The action is in effect, but is lost if the node fails now: the database does not have it yet,
+   * or, if it is not stored there, no second node of the cluster.
    */
   readonly unsaved?: true;
 }
@@ -2777,7 +2777,7 @@ export interface Methods {
       /** A room that the caller moderates without being in it. By default, the current room. */
       readonly room?: string | null;
     };
-    readonly result: object;
+    readonly result: ModerationResult;
   };
   /**
    * Returns a room's participants and their connection quality. It requires a host or a token with
