@@ -77,6 +77,9 @@ func (w *world) checkSeats(state *replica.Replica, live []*Session) {
 		if p.State == room.Active && !s.isLive() {
 			w.fail("%s is gone, but its participant is active", s.ID)
 		}
+		if s.Participant == "" { // a join that has timed out may take effect at any time
+			w.begin(s, []string{"participant " + p.ID}, "on")
+		}
 		who := s.Who
 		who.Origin = ""
 		if err := door.Admissible(who); err != nil {
