@@ -148,6 +148,22 @@ func TestRoomThatEndsInAPartitionKeepsItsRestrictions(t *testing.T) {
 	})
 }
 
+func TestDrainDoesNotWaitForARoomThatHasEndedOnAllSides(t *testing.T) {
+	inCluster(t, func(t *testing.T, c testCluster) {
+		nodes := c.start(t, "a", "b")
+		ana := openTea(t, "ana", nodes...)
+		synctest.Wait()
+		c.Split(map[string]int{"a": 1})
+		ana.moderate(t, room.Lock, "")
+		ana.Leave(t.Context(), "")
+		time.Sleep(2 * nodes[0].cfg.Grace)
+		require.EqualValues(t, 1, nodes[0].unsavedRemnants.Load())
+		c.Split(nil)
+		time.Sleep(20 * time.Second)
+		assert.False(t, nodes[0].NeedNode())
+	})
+}
+
 // BenchmarkStandby reports what an idle room costs on its owner and its standby together, beyond the same room on a
 // single server. All nodes are in this process, on real sockets.
 func BenchmarkStandby(b *testing.B) {

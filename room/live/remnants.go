@@ -2,6 +2,7 @@ package live
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"hubbub/cluster/link"
@@ -19,8 +20,8 @@ const kindRemnant = "remnant"
 // remnantInterval is how often a node checks whether the room of a remnant has an owner.
 const remnantInterval = time.Second
 
-// keepRemnant holds the last state of a room that has ended here, until an owner of the same room has merged it or
-// replication.RemnantTTL has passed. It does not block.
+// keepRemnant holds the last state of a room that has ended here, until an owner of the same room has merged it, no node
+// can continue the room, or replication.RemnantTTL has passed. It does not block.
 func (rs *Rooms) keepRemnant(name string, payer quota.Key, remnant replication.Remnant) {
 	size := freeMemory + replica.Restore(remnant.State).Size()
 	if rs.ctx.Err() != nil || !rs.memory.Acquire(payer, size) {
@@ -36,13 +37,33 @@ func (rs *Rooms) keepRemnant(name string, payer quota.Key, remnant replication.R
 		defer rs.memory.Release(payer, size)
 		ctx, cancel := context.WithTimeout(rs.ctx, replication.RemnantTTL)
 		defer cancel()
-		for task.Sleep(ctx, remnantInterval) == nil && !rs.offerRemnant(ctx, &remnant.State) {
-			continue
+		// One survey could miss a replica that moves between two nodes.
+		for surveys := 0; surveys < 2 && task.Sleep(ctx, remnantInterval) == nil; surveys++ {
+			if rs.offerRemnant(ctx, &remnant.State) {
+				break
+			}
+			if rs.mayContinue(ctx, name, remnant.State.Model.CreatedAt) {
+				surveys = -1
+			}
 		}
 		if rs.ctx.Err() == nil { // otherwise Close reports it
 			rs.unsavedRemnants.Add(-unsaved)
 		}
 	})
+}
+
+// mayContinue reports whether a node has participants in the room that was opened at created, or cannot be asked.
+func (rs *Rooms) mayContinue(ctx context.Context, name string, created time.Time) bool {
+	others := len(rs.nodes.Others())
+	if len(rs.nodes.Absent()) > 0 {
+		return true
+	}
+	ctx, cancel := context.WithTimeout(ctx, surveyTimeout)
+	defer cancel()
+	own, _ := rs.serveReplica(ctx, rs.self, replicaRequest{Room: name}) // never fails
+	all := rpc.CallAll[replicaResponse](ctx, rs.nodes, kindReplica, replicaRequest{Room: name})
+	return len(all) < others || slices.ContainsFunc(append(all, own),
+		func(a replicaResponse) bool { return a.Holds && a.Created == created.UnixMilli() })
 }
 
 func (rs *Rooms) offerRemnant(ctx context.Context, state *replica.Snapshot) (merged bool) {

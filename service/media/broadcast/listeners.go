@@ -149,7 +149,7 @@ func (s *Service) removeListener(
 		q := removal{listenerFilter: listenerFilter{Room: name, User: in.User}}
 		found := s.listenersOf(ctx, q.listenerFilter)
 		if len(found) == 0 {
-			return nil, wire.NotFound("this user is not listening from outside")
+			return nil, wire.NotFound("this user is not listening from outside, or their node did not respond")
 		}
 		if err := c.May(policy.Moderate, caller.Target{Room: name, Rank: found[0].Rank}); err != nil {
 			return nil, err
