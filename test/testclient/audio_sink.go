@@ -26,7 +26,7 @@ func (s AudioFrame) Of(v *Voice) bool { return s.tag == v.tag }
 
 // AudioSink records the audio that a client receives over all its connections.
 type AudioSink struct {
-	reorders bool
+	reorders func() bool
 
 	mu       sync.Mutex
 	sounds   []AudioFrame
@@ -40,8 +40,9 @@ type slot struct {
 	mid string
 }
 
-// NewAudioSink returns an empty sink. Unless reorders is set, an out-of-order packet is an error.
-func NewAudioSink(reorders bool) *AudioSink {
+// NewAudioSink returns an empty sink. An out-of-order packet is an error, unless reorders returns true when it arrives.
+// reorders may be nil.
+func NewAudioSink(reorders func() bool) *AudioSink {
 	return &AudioSink{reorders: reorders, of: make(map[uint32][]int), last: make(map[slot]AudioFrame)}
 }
 
@@ -71,7 +72,7 @@ func (e *AudioSink) hear(by int, p client.Packet) {
 		e.last[id] = s
 	case !ok || int16(p.SequenceNumber-before.SequenceNumber) > 0:
 		e.last[id] = s
-	case !e.reorders || !e.isOvertaken(s, before):
+	case e.reorders == nil || !e.reorders() || !e.isOvertaken(s, before):
 		e.addProblem("slot %s: sequence number %d after %d", p.Mid, p.SequenceNumber, before.SequenceNumber)
 	}
 	e.of[s.tag] = append(e.of[s.tag], len(e.sounds))

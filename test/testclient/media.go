@@ -26,7 +26,7 @@ func Engine(t testing.TB, cfg client.EngineConfig) *client.Engine {
 // Device returns media that close with the test, and their audio sink.
 func Device(t testing.TB, engine *client.Engine, cfg client.MediaConfig) (*client.Media, *AudioSink) {
 	t.Helper()
-	heard := NewAudioSink(false)
+	heard := NewAudioSink(nil)
 	cfg.OnPacket = heard.By(0)
 	m, err := engine.NewMedia(cfg)
 	if err != nil {

@@ -21,6 +21,8 @@ const (
 	drained    faultKind = "drain a node"
 	redisLost  faultKind = "kill Redis"
 	stalled    faultKind = "stop a node for a while"
+	isolated   faultKind = "isolate a node for a while"
+	linkCut    faultKind = "cut one link of a node for a while"
 	peopleCut  faultKind = "cut all off"
 	returnsCut faultKind = "cut off who is coming back"
 	peopleTurn faultKind = "some leave and some join"
@@ -35,7 +37,7 @@ type fault struct {
 	owned  bool
 	room   int
 	node   int
-	number int // of people
+	number int // of people; for a link, the distance to the other node
 	lasts  time.Duration
 	// soon restarts the killed node immediately, before the cluster settles.
 	soon bool
@@ -64,9 +66,8 @@ func (p plan) count(kind faultKind) (n int) {
 
 func (p plan) has(kind faultKind) bool { return p.count(kind) > 0 }
 
-// losesChat reports whether recent messages may be lost or renumbered. An acknowledged message may be on only two
-// nodes, which may both be killed, and a stalled node may briefly act as owner after a failover.
-func (p plan) losesChat() bool { return p.count(killed) > 1 || p.has(stalled) }
+// losesChat reports whether acknowledged messages may be lost: the only two nodes that have one may both be killed.
+func (p plan) losesChat() bool { return p.count(killed) > 1 }
 
 func (c *chaos) draw() plan {
 	kinds := []faultKind{
@@ -77,6 +78,10 @@ func (c *chaos) draw() plan {
 		drained,
 		drained,
 		stalled,
+		stalled,
+		isolated,
+		isolated,
+		linkCut,
 		redisLost,
 		peopleCut,
 		returnsCut,
@@ -92,6 +97,9 @@ func (c *chaos) draw() plan {
 			number: 1 + c.rand.IntN(2),
 			soon:   c.rand.IntN(2) == 0,
 			lasts:  time.Duration(2+c.rand.IntN(40)) * 100 * time.Millisecond,
+		}
+		if f.kind == isolated || f.kind == linkCut {
+			f.lasts *= 2 // so that the nodes often declare each other dead
 		}
 		if len(p) > 0 {
 			// From the midst of the first one to its aftermath; and often the very node that has
@@ -113,15 +121,14 @@ func (c *chaos) inject(t *testing.T, b *stepState, f fault) {
 	t.Helper()
 	switch f.kind {
 	case killed, drained, stalled:
-		n := c.members[f.node]
-		if owner, _ := c.agreedOwner(c.rooms[f.room].room); f.owned && owner != nil {
-			n = owner
-		}
+		n := c.target(b, f)
 		if !n.running() || b.struck[n] != "" || !c.survivesLossOf(b, n) {
 			t.Logf("%s is spared", n.name)
 			return
 		}
 		c.stopNode(t, b, n, f)
+	case isolated, linkCut:
+		c.partition(t, b, c.target(b, f), f)
 	case redisLost:
 		c.redis.kill()
 	case peopleCut:
@@ -146,6 +153,23 @@ func (c *chaos) inject(t *testing.T, b *stepState, f fault) {
 			}
 		}
 	}
+}
+
+// target returns the node that a fault is meant for. Divided nodes are slow to name an owner and may disagree, so the
+// previous one is taken.
+func (c *chaos) target(b *stepState, f fault) *node {
+	if !f.owned {
+		return c.members[f.node]
+	}
+	room := c.rooms[f.room].room
+	if b.divided {
+		return b.owners[room]
+	}
+	if owner, err := c.agreedOwner(room); err == nil {
+		b.owners[room] = owner
+		return owner
+	}
+	return c.members[f.node]
 }
 
 // stopNode kills or drains a node.
@@ -176,12 +200,42 @@ func (c *chaos) stall(t *testing.T, b *stepState, n *node, d time.Duration) {
 	for _, p := range on(n, c.everyone()) {
 		b.shaken[p] = true
 	}
+	c.lateAudio.Store(true)
 	require.NoError(t, n.Signal(syscall.SIGSTOP))
-	b.stalls.Go(func() {
+	b.divideFor(t, d, func() error { return n.Signal(syscall.SIGCONT) })
+}
+
+// partition isolates a node, or cuts one of its links. Its clients and Redis still reach it.
+func (c *chaos) partition(t *testing.T, b *stepState, n *node, f fault) {
+	t.Helper()
+	i := slices.Index(c.members, n)
+	j := (i + f.number) % len(c.members)
+	switch {
+	case c.network == nil || b.partitioned[n]:
+		t.Logf("%s is spared", n.name)
+	case f.kind == isolated:
+		t.Logf("isolating %s", n.name)
+		b.partitioned[n] = true
+		for _, p := range on(n, c.everyone()) {
+			b.shaken[p] = true
+		}
+		b.divideFor(t, f.lasts, c.network.isolate(t, i))
+	default:
+		t.Logf("cutting the link between %s and %s", n.name, c.members[j].name)
+		b.partitioned[n], b.partitioned[c.members[j]] = true, true
+		b.divideFor(t, f.lasts, c.network.cutLink(t, i, j))
+	}
+}
+
+// divideFor notes a freeze or a partition, and ends it after d.
+func (b *stepState) divideFor(t *testing.T, d time.Duration, end func() error) {
+	t.Helper()
+	b.divided = true
+	b.outages.Go(func() {
 		sleep(d)
-		assert.NoError(t, n.Signal(syscall.SIGCONT))
+		assert.NoError(t, end())
 	})
-	t.Cleanup(b.stalls.Wait)
+	t.Cleanup(b.outages.Wait)
 }
 
 // anchors are a room's participants that no fault has affected.
@@ -215,10 +269,10 @@ func (c *chaos) replaceParticipant(t *testing.T, b *stepState, g *chaosRoom) {
 		g.people = slices.DeleteFunc(g.people, func(o *person) bool { return o == p })
 		p.leave()
 	}
-	if len(g.people) >= slots {
+	sound := slices.DeleteFunc(c.up(), func(n *node) bool { return b.struck[n] != "" || b.partitioned[n] })
+	if len(g.people) >= slots || len(sound) == 0 {
 		return
 	}
-	sound := slices.DeleteFunc(c.up(), func(n *node) bool { return b.struck[n] != "" })
 	p := c.joinWithAudio(t, sound[c.rand.IntN(len(sound))], g.room, "late")
 	g.people = append(g.people, p)
 	b.seats[p] = p.seat()
@@ -228,7 +282,7 @@ func (c *chaos) replaceParticipant(t *testing.T, b *stepState, g *chaosRoom) {
 func (c *chaos) heal(t *testing.T, b *stepState) {
 	t.Helper()
 	require.NoError(t, c.redis.start())
-	b.stalls.Wait()
+	b.outages.Wait()
 	for n, kind := range b.struck {
 		if kind == drained {
 			require.NoError(t, n.Wait(wait.Timeout), "%s drains", n.name)

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"fmt"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -18,24 +19,28 @@ type stepState struct {
 	seats       map[*person]*seat
 	versionGaps map[*person]int  // events whose version was not consecutive
 	touched     map[*person]bool // disconnected or asked to reconnect
-	shaken      map[*person]bool // on a stalled node
-	stalls      sync.WaitGroup   // until the stalled nodes resume
+	shaken      map[*person]bool // on a stalled or isolated node
+	divided     bool             // by a freeze or a partition, so a room may have had two owners
+	outages     sync.WaitGroup   // until those end
 	epochs      map[string]int   // of the rooms
+	owners      map[string]*node // as last seen
 	struck      map[*node]faultKind
+	partitioned map[*node]bool
 }
 
-func (c *chaos) observe(p plan) *stepState {
+func (c *chaos) observe(t *testing.T, p plan) *stepState {
+	t.Helper()
 	b := &stepState{
 		plan: p, at: time.Now(), seats: make(map[*person]*seat), versionGaps: make(map[*person]int),
 		touched: make(map[*person]bool), shaken: make(map[*person]bool), struck: make(map[*node]faultKind),
-		epochs: make(map[string]int),
+		epochs: make(map[string]int), owners: make(map[string]*node), partitioned: make(map[*node]bool),
 	}
 	for _, p := range c.everyone() {
 		b.seats[p] = p.seat()
 		b.versionGaps[p] = len(p.seat().record.versionGaps())
 	}
 	for _, g := range c.rooms {
-		b.epochs[g.room] = c.epoch(g.room)
+		b.epochs[g.room], b.owners[g.room] = c.epoch(g.room), c.owner(t, g.room)
 	}
 	return b
 }
@@ -53,7 +58,12 @@ func (c *chaos) epoch(room string) (epoch int) {
 // oneOwner reports whether a room cannot have had two owners at once. In `make test-all` this is certain only if the
 // owner never changed, since CPU starvation causes false failure detection.
 func (c *chaos) oneOwner(b *stepState, room string) bool {
-	return !b.plan.has(stalled) && full(true, c.epoch(room) == b.epochs[room])
+	return !b.divided && full(true, c.epoch(room) == b.epochs[room])
+}
+
+// lostUnsaved reports whether a node may have stopped with messages that no other node had.
+func (b *stepState) lostUnsaved(n *node) bool {
+	return b.struck[n] == killed || b.struck[n] == drained && strings.Contains(n.Log(), unsavedAtExit)
 }
 
 // wantRecovered checks all invariants after recovery.
@@ -66,7 +76,11 @@ func (c *chaos) wantRecovered(t *testing.T, b *stepState) {
 	stopSending(c.everyone()...)
 	for _, g := range c.rooms {
 		wantSameRoster(t, g.people)
-		wantSameChat(t, g.people...)
+		if b.divided {
+			wantMergedChat(t, b.lostUnsaved, g.people...)
+		} else {
+			wantSameChat(t, g.people...)
+		}
 		one := c.oneOwner(b, g.room)
 		wantSameEvents(t, b, g.people, one)
 		for _, p := range g.people {
@@ -127,19 +141,10 @@ func wantNothingMissed(t *testing.T, b *stepState, all []*person) {
 	t.Helper()
 	for _, p := range all {
 		assert.Empty(t, p.seat().record.versionGaps()[b.versionGaps[p]:], "%s (%s)", p.user, p.node().name)
-		_, notified := p.written()
 		for _, m := range p.history(t) {
-			_, ok := notified[m.Seq]
-			assert.False(
-				t,
-				!ok && m.User.ID != p.user && m.Time > b.at.UnixMilli() &&
-					m.Time > p.seat().Joined.Participant.JoinedAt,
-				"%s (%s) did not receive message %d: %q",
-				p.user,
-				p.node().name,
-				m.Seq,
-				m.Text,
-			)
+			if m.User.ID != p.user && m.Time > max(b.at.UnixMilli(), p.seat().Joined.Participant.JoinedAt) {
+				assert.True(t, p.chat.wasNotified(m.ID), "%s (%s) did not receive %+v", p.user, p.node().name, m)
+			}
 		}
 	}
 }

@@ -18,9 +18,9 @@ var chaosSeed = flag.Uint64(
 
 const (
 	chaosNodes = 4
-	// shortSeed is the seed for `make test-all`: a drain; a drain, the death of the new owner node and another drain; a
-	// Redis outage.
-	shortSeed = 3
+	// shortSeed is the seed for `make test-all`: a frozen and isolated owner node; a kill and a drain without Redis; a
+	// drain, the death of the new owner node and another drain; a broken link.
+	shortSeed = 9193
 	// talkers is the number of a room's participants who chat and whisper. They never leave.
 	talkers = 2
 )
@@ -38,8 +38,8 @@ type chaosRoom struct {
 	people []*person
 }
 
-// TestChaos repeatedly injects one or more faults, and checks the guarantees of docs/operate/cluster/setup.md and the protocol after
-// each recovery.
+// TestChaos repeatedly injects one or more faults, and checks the guarantees of
+// docs/operate/cluster/failure-modes.md and the protocol after each recovery. Without root it injects no partitions.
 func TestChaos(t *testing.T) {
 	wait.Slow(t)
 	t.Parallel()
@@ -50,7 +50,7 @@ func TestChaos(t *testing.T) {
 		}
 		t.Logf("-seed=%d", seed)
 		c := startChaos(t, seed)
-		for number := range full(10, 3) {
+		for number := range full(10, 4) {
 			c.step(t, number+1)
 		}
 		c.leaveAll(t)
@@ -59,11 +59,12 @@ func TestChaos(t *testing.T) {
 
 func startChaos(t *testing.T, seed uint64) *chaos {
 	t.Helper()
-	c := &chaos{
-		cluster: startCluster(t, clusterConfig{nodes: chaosNodes, redis: true}),
-		rand:    rand.New(rand.NewPCG(seed, seed)),
+	config := clusterConfig{nodes: chaosNodes, redis: true}
+	if isRoot() {
+		config.network = createNetwork(t, chaosNodes)
 	}
-	c.stalls = true
+	c := &chaos{cluster: startCluster(t, config), rand: rand.New(rand.NewPCG(seed, seed))}
+	t.Cleanup(func() { c.printLogsOnFailure(t) })
 	for i := range full(3, 2) {
 		nodes := slices.Concat(c.members[i:], c.members[:i])
 		room, all := c.fillRoom(t, full(6, 4), nodes...)
@@ -85,7 +86,7 @@ func (c *chaos) step(t *testing.T, number int) {
 	t.Helper()
 	plan := c.draw()
 	t.Logf("step %d: %q", number, plan)
-	b := c.observe(plan)
+	b := c.observe(t, plan)
 	if !plan.losesChat() {
 		c.write()
 	}
@@ -104,6 +105,7 @@ func (c *chaos) step(t *testing.T, number int) {
 	c.heal(t, b)
 	c.complete(t, b)
 	c.wantRecovered(t, b)
+	c.lateAudio.Store(false)
 	c.restore(t)
 }
 

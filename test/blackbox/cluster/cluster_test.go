@@ -8,6 +8,7 @@ import (
 	"net"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -39,9 +40,9 @@ type cluster struct {
 	engine  *client.Engine
 	local   *loopback.Network // the addresses of its nodes, unless they have a network of their own
 
-	// stalls is set if nodes are frozen. One that resumes sends audio that another path has overtaken, which the server
-	// forwards in arrival order (sfu/rewrite).
-	stalls bool
+	// lateAudio is set from a freeze until the recovery. A node that resumes sends audio that another path has overtaken,
+	// which the server forwards in arrival order (sfu/rewrite).
+	lateAudio atomic.Bool
 }
 
 // startCluster starts a cluster for one test and waits until membership converges.
@@ -229,6 +230,16 @@ func (c *cluster) wantGone(t *testing.T, room string) {
 			_, listed := v.Rooms[room]
 			return err == nil && !listed
 		})
+	}
+}
+
+// printLogsOnFailure prints the log of each node's latest process if the test has failed.
+func (c *cluster) printLogsOnFailure(t *testing.T) {
+	t.Helper()
+	if t.Failed() {
+		for _, n := range c.members {
+			t.Logf("the log of %s:\n%s", n.name, n.Log())
+		}
 	}
 }
 

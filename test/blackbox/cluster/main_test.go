@@ -8,7 +8,8 @@
 //
 //	cluster, node, redis, namespaces           servers and network
 //	person, seat, reconnect                    clients, connections and migration
-//	record, talk                               observed rosters, versions, chat and whispers
+//	record, talk                               observed rosters and versions; senders of chat and whispers
+//	chat_log, chat_invariants                  a client's message list, and checks of the history
 //	chaos, chaos_faults, chaos_invariants      seeded faults (-seed) and invariants
 //	upgrade                                    rolling upgrade (`make upgrade`)
 //	bounds                                     repetitions, limits and measurements

@@ -1,11 +1,12 @@
 package cluster
 
 import (
+	"errors"
 	"fmt"
-	"math/rand/v2"
 	"os"
 	"os/exec"
 	"slices"
+	"sync/atomic"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -23,17 +24,24 @@ type network struct {
 	command []string // runs `ip` as root
 }
 
-// createNetwork creates a network that is removed with the test.
+// networks counts the subnets that this process has tried.
+var networks atomic.Int32
+
+// isRoot reports whether nodes in namespaces can be killed and frozen: sudo does not relay those signals.
+func isRoot() bool { return os.Getuid() == 0 }
+
+// createNetwork creates a network that is removed with the test. It skips the test without root or sudo.
 func createNetwork(t *testing.T, size int) *network {
 	t.Helper()
-	w := &network{name: fmt.Sprintf("hb%d", os.Getpid()), subnet: rand.N(256), size: size}
-	w.gateway = fmt.Sprintf("10.78.%d.254", w.subnet)
-	w.command = []string{program.Find(t, "ip", "/usr/sbin/ip", "/sbin/ip")}
-	if os.Getuid() != 0 {
+	w := &network{size: size, command: []string{program.Find(t, "ip", "/usr/sbin/ip", "/sbin/ip")}}
+	if !isRoot() {
 		w.command = append([]string{"sudo", "-n"}, w.command...)
+		if err := w.run("-Version"); err != nil {
+			t.Skipf("requires root or sudo: %v", err)
+		}
 	}
+	require.NoError(t, w.reserve())
 	t.Cleanup(func() { w.remove(t) })
-	w.ip(t, "link", "add", w.bridge("p"), "type", "bridge")
 	w.ip(t, "link", "add", w.bridge("n"), "type", "bridge")
 	w.ip(t, "address", "add", w.gateway+"/24", "dev", w.bridge("p"))
 	for _, kind := range []string{"p", "n"} {
@@ -53,14 +61,26 @@ func createNetwork(t *testing.T, size int) *network {
 	return w
 }
 
+// reserve takes a subnet that no other test or process uses, by creating the bridge that is named after it.
+func (w *network) reserve() (err error) {
+	for range 256 {
+		w.subnet = (os.Getpid() + int(networks.Add(1))) % 256
+		w.name, w.gateway = fmt.Sprint("hubbub", w.subnet), fmt.Sprintf("10.78.%d.254", w.subnet)
+		if err = w.run("link", "add", w.bridge("p"), "type", "bridge"); err == nil {
+			break
+		}
+	}
+	return err
+}
+
 // remove tears down the network; the veth pairs are deleted with their namespaces.
 func (w *network) remove(t *testing.T) {
 	t.Helper()
 	for i := range w.size {
 		w.ip(t, "netns", "delete", w.namespace(i))
 	}
-	w.ip(t, "link", "delete", w.bridge("p"))
 	w.ip(t, "link", "delete", w.bridge("n"))
+	w.ip(t, "link", "delete", w.bridge("p"))
 }
 
 // Names of interfaces have at most 15 characters.
@@ -76,21 +96,34 @@ func (w *network) attach(n *node, i int) {
 	n.wrap = slices.Concat(w.command, []string{"netns", "exec", w.namespace(i)})
 }
 
-// partition silently drops all traffic between the i-th node and its peers.
-func (w *network) partition(t *testing.T, i int) {
+// isolate silently drops all traffic between the i-th node and its peers, until heal.
+func (w *network) isolate(t *testing.T, i int) (heal func() error) {
 	t.Helper()
 	w.ip(t, "link", "set", w.veth("n", i), "nomaster")
+	return func() error { return w.run("link", "set", w.veth("n", i), "master", w.bridge("n")) }
 }
 
-// reconnectNode undoes partition.
-func (w *network) reconnectNode(t *testing.T, i int) {
+// cutLink silently drops the traffic between the i-th and the j-th node, until heal. Each sends the other's packets to a
+// MAC address that no interface has.
+func (w *network) cutLink(t *testing.T, i, j int) (heal func() error) {
 	t.Helper()
-	w.ip(t, "link", "set", w.veth("n", i), "master", w.bridge("n"))
+	neighbor := func(action string, from, to int) error {
+		return w.run("-n", w.namespace(from), "neighbor", action, w.clusterAddress(to), "dev", "to-n",
+			"lladdr", "02:00:00:00:00:00")
+	}
+	require.NoError(t, errors.Join(neighbor("replace", i, j), neighbor("replace", j, i)))
+	return func() error { return errors.Join(neighbor("delete", i, j), neighbor("delete", j, i)) }
 }
 
 func (w *network) ip(t *testing.T, args ...string) {
 	t.Helper()
+	require.NoError(t, w.run(args...))
+}
+
+func (w *network) run(args ...string) error {
 	command := slices.Concat(w.command, args)
-	out, err := exec.Command(command[0], command[1:]...).CombinedOutput()
-	require.NoError(t, err, "ip %v (needs root or sudo): %s", args, out)
+	if out, err := exec.Command(command[0], command[1:]...).CombinedOutput(); err != nil {
+		return fmt.Errorf("ip %v: %w: %s", args, err, out)
+	}
+	return nil
 }

@@ -32,6 +32,9 @@ const (
 // grace is long enough for clients to resume on a busy machine.
 const grace = 20 * time.Second
 
+// unsavedAtExit is what a node logs if it stops with state that it could not replicate.
+const unsavedAtExit = "stopping with room messages or restrictions that no other node has"
+
 // node is one `hubbub serve`, which may be killed and started again under the same name and
 // addresses.
 type node struct {
@@ -107,6 +110,7 @@ type claim struct {
 	Epoch int
 }
 
+// view takes seconds while the node has a peer that is alive but does not respond, since it queries them all.
 func (n *node) view() (v view, err error) {
 	_, body, err := n.get("/debug/cluster")
 	if err == nil {
@@ -125,6 +129,12 @@ func (v view) alive() []string {
 	}
 	slices.Sort(names)
 	return names
+}
+
+// isAlone reports whether the node sees no other member as alive.
+func (n *node) isAlone() bool {
+	v, err := n.view()
+	return err == nil && len(v.alive()) == 1
 }
 
 // finish waits for a terminating node and reports its errors.

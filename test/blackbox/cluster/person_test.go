@@ -28,6 +28,7 @@ type person struct {
 	mute         func()            // ends the voice
 	quiet        []func()          // stop the chat and whisper senders
 	audio        *testclient.AudioSink
+	chat         *chatLog
 	guest        bool // connects without a token
 	ignoresDrain bool // ignores reconnect requests
 
@@ -42,8 +43,7 @@ type person struct {
 	moves         []move
 	problems      []string
 	shown         []client.Whisper // in the order of arrival, each once
-	chat          map[int]client.Message
-	sentMessages  []acknowledged // chat
+	sentMessages  []acknowledged   // chat
 	sentWhispers  []acknowledged
 }
 
@@ -53,9 +53,9 @@ func (c *cluster) newPerson(t *testing.T, name string) *person {
 		t:       t,
 		cluster: c,
 		user:    testclient.Unique(name),
-		audio:   testclient.NewAudioSink(c.network != nil || c.stalls),
+		audio:   testclient.NewAudioSink(c.lateAudio.Load),
 		leaving: make(chan struct{}),
-		chat:    make(map[int]client.Message),
+		chat:    newChatLog(),
 	}
 }
 
@@ -102,6 +102,7 @@ func (p *person) connectAndJoin(n *node, room, role string) *person {
 		p.mute = p.voice.Talk(p.t)
 	}
 	p.maintaining.Go(p.maintainConnection)
+	p.maintaining.Go(p.maintainChat)
 	return p
 }
 
@@ -146,6 +147,7 @@ func (p *person) take(s *seat) {
 			p.problems = append(p.problems, fmt.Sprintf("on %s the participant %s (CSRC %d) became %s (CSRC %d)",
 				s.node.name, first.ID, first.CSRC, now.ID, now.CSRC))
 		}
+		p.chat.invalidate()
 	}
 	p.seats = append(p.seats, s)
 	if p.voice != nil {
@@ -196,16 +198,6 @@ func (p *person) show(w client.Whisper) {
 	if !slices.ContainsFunc(p.shown, func(before client.Whisper) bool { return before.ID == w.ID }) {
 		p.shown = append(p.shown, w)
 	}
-}
-
-// read records a chat message.
-func (p *person) read(m client.Message) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if before, ok := p.chat[m.Seq]; ok && before.ID != m.ID {
-		p.problems = append(p.problems, fmt.Sprintf("message %d was %q and is %q", m.Seq, before.Text, m.Text))
-	}
-	p.chat[m.Seq] = m
 }
 
 // wantUntouched checks that none of the clients lost their connection or media.

@@ -59,17 +59,16 @@ func (r *record) add(n client.Notification) {
 		return
 	}
 	r.events = append(r.events, e)
-	if !r.joined {
-		return
+	if r.joined {
+		r.apply(e)
 	}
+}
+
+func (r *record) apply(e event) {
 	if e.version != r.version+1 {
 		r.resyncs = append(r.resyncs, fmt.Sprintf("version %d (%s) follows %d", e.version, e.method, r.version))
 		task.Wake(r.gap)
 	}
-	r.apply(e)
-}
-
-func (r *record) apply(e event) {
 	r.version = e.version
 	switch e.method {
 	case "participant_joined", "participant_updated":

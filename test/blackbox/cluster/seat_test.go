@@ -64,7 +64,7 @@ func (s *seat) onNotification(n client.Notification) {
 	case "chat":
 		var m client.Message
 		if n.Decode(&m) == nil {
-			s.person.read(m)
+			s.person.chat.receive(m)
 		}
 	default:
 		s.record.add(n)
@@ -89,7 +89,7 @@ func (s *seat) join(ctx context.Context, room string, old *client.Media) error {
 		}
 	}
 	if err == nil {
-		s.record.start(s.Joined.Room, mark)
+		s.applySnapshot(s.Joined.Room, mark)
 		if s.Media != nil && old == nil {
 			err = s.Media.Connected(ctx)
 		}
@@ -107,9 +107,14 @@ func (s *seat) refresh() error {
 	mark := s.record.expect()
 	r, err := s.Join(ctx, client.JoinParams{Room: s.Joined.Room.Name})
 	if err == nil {
-		s.record.start(r.Room, mark)
+		s.applySnapshot(r.Room, mark)
 	}
 	return err
+}
+
+func (s *seat) applySnapshot(snapshot client.Room, mark int) {
+	s.record.start(snapshot, mark)
+	s.person.chat.setMerges(snapshot.Merges)
 }
 
 // abandon closes a seat that was replaced or never established.

@@ -2,14 +2,12 @@ package cluster
 
 import (
 	"context"
-	"maps"
 	"slices"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
 	"hubbub/test/testclient"
@@ -19,16 +17,28 @@ import (
 // acknowledged is an acknowledged message or whisper, which must not be lost.
 type acknowledged struct {
 	id   string
-	seq  int // of a message
 	text string
 	to   string // of a whisper
+
+	seq     int   // of a message
+	resent  bool  // so each side of a partition may have it under its own ID
+	unsaved *node // the sender's node, if no second node had the message
 }
 
 // startChatting sends chat messages continuously, through all faults, until stopSending.
 func (p *person) startChatting(pause time.Duration) {
 	p.keepSending(pause, &p.sentMessages, func(ctx context.Context, text string) (acknowledged, error) {
-		r, err := p.seat().Chat(ctx, text, text)
-		return acknowledged{id: r.ID, seq: r.Seq, text: text}, err
+		s := p.seat()
+		r, err := s.Chat(ctx, text, text)
+		if err != nil {
+			return acknowledged{}, err
+		}
+		p.chat.addOwn(r)
+		a := acknowledged{id: r.ID, seq: r.Seq, text: text}
+		if r.Unsaved {
+			a.unsaved = s.node
+		}
+		return a, nil
 	})
 }
 
@@ -48,10 +58,11 @@ func (p *person) keepSending(
 	done := make(chan struct{})
 	var running sync.WaitGroup
 	running.Go(func() {
-		for text := testclient.Unique(p.user); ; {
+		for text, resent := testclient.Unique(p.user), false; ; {
 			ctx, cancel := context.WithTimeout(context.Background(), wait.Timeout)
 			a, err := send(ctx, text)
 			cancel()
+			a.resent, resent = resent, err != nil
 			if err == nil {
 				p.mu.Lock()
 				*kept, text = append(*kept, a), testclient.Unique(p.user)
@@ -81,73 +92,22 @@ func stopSending(all ...*person) {
 	}
 }
 
-// written returns the client's acknowledged messages and those that it received.
-func (p *person) written() (posted []acknowledged, notified map[int]client.Message) {
+// written returns the client's acknowledged messages.
+func (p *person) written() []acknowledged {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return slices.Clone(p.sentMessages), maps.Clone(p.chat)
+	return slices.Clone(p.sentMessages)
 }
 
-// wantWritten waits until each client has this many acknowledged messages.
+// wantWritten waits until each client has this many more acknowledged messages.
 func wantWritten(t *testing.T, messages int, all ...*person) {
 	t.Helper()
+	before := make(map[*person]int)
 	for _, p := range all {
-		wait.Until(t, p.user+" has written", func() bool { posted, _ := p.written(); return len(posted) >= messages })
-	}
-}
-
-// history reads a room's whole chat over the person's connection, oldest first.
-func (p *person) history(t *testing.T) []client.Message {
-	t.Helper()
-	var all []client.Message
-	for before := 0; before != 1; before = all[0].Seq { // 0: from the newest on
-		page, err := p.seat().History(wait.Context(t), client.HistoryParams{Before: before, Limit: 200})
-		require.NoError(t, err, "%s requests the history", p.user)
-		if len(page) == 0 {
-			break
-		}
-		all = append(page, all...)
-	}
-	return all
-}
-
-// wantSameChat stops the senders and checks that all have the same history: numbered from 1 without gaps or duplicates,
-// with every acknowledged message exactly once under its acknowledged number.
-func wantSameChat(t *testing.T, all ...*person) {
-	t.Helper()
-	stopSending(all...)
-	var posted []acknowledged
-	newest := 0
-	for _, p := range all {
-		own, _ := p.written()
-		for _, a := range own {
-			posted, newest = append(posted, a), max(newest, a.seq)
-		}
-	}
-	// A message is acknowledged once two nodes have it. The others follow shortly.
-	var reference []client.Message
-	wait.Until(t, "the history is complete",
-		func() bool { reference = all[0].history(t); return len(reference) >= newest })
-	require.NotEmpty(t, reference, "no messages were sent")
-	byText := make(map[string]client.Message)
-	for i, m := range reference {
-		require.Equal(t, i+1, m.Seq, "sequence number in the history")
-		assert.Zero(t, byText[m.Text], "message %d is duplicated", m.Seq)
-		byText[m.Text] = m
-	}
-	for _, a := range posted {
-		m := byText[a.text]
-		assert.Equal(t, acknowledged{id: m.ID, seq: m.Seq, text: m.Text}, a,
-			"the history versus the acknowledged messages")
+		before[p] = len(p.written())
 	}
 	for _, p := range all {
-		history := p.history(t)
-		assert.True(t, slices.Equal(reference[:min(len(history), len(reference))], history), "%s has the history %+v",
-			p.node().name, history)
-		_, notified := p.written()
-		for _, m := range notified {
-			assert.Equal(t, byText[m.Text], m, "messages that %s (%s) received", p.user, p.node().name)
-		}
+		wait.Until(t, p.user+" has written", func() bool { return len(p.written()) >= before[p]+messages })
 	}
 }
 

@@ -140,10 +140,7 @@ func (c *cluster) wantNewerFeatures(t *testing.T, n *node, all []*person, releas
 
 	sent := host.seat().MustChat("bye from " + n.name)
 	for _, p := range all {
-		wait.Until(t, p.user+" reads what is said on "+n.name, func() bool {
-			_, notified := p.written()
-			return notified[sent.Seq].ID == sent.ID
-		})
+		wait.Until(t, p.user+" reads what is said on "+n.name, func() bool { return p.chat.wasNotified(sent.ID) })
 	}
 	wantAllHeard(t, all)
 	host.leave()
