@@ -41,6 +41,7 @@ func (r *liveRoom) startCore() {
 	cfg := replication.Config{
 		Room: r.name, Self: rs.self, Grace: rs.cfg.Grace,
 		Open: r.newReplica, Check: r.checkCommand, EncodeError: rs.cfg.Encoder.EncodeError, Emit: r.handle,
+		Remnants: func() []replica.Snapshot { return rs.remnants.of(r.name) },
 		IsStored: func() bool { _, policy := rs.policy(r.name); return policy.Persistent },
 		Seed: func() (seed [32]byte) {
 			_, _ = rand.Read(seed[:]) // never fails (crypto/rand)

@@ -148,6 +148,56 @@ func TestRoomThatEndsInAPartitionKeepsItsRestrictions(t *testing.T) {
 	})
 }
 
+func TestRoomOutlivesANodeThatDiesAfterALongPartition(t *testing.T) {
+	inCluster(t, func(t *testing.T, c testCluster) {
+		nodes := c.start(t, "a", "b", "c")
+		ana := openTea(t, "ana", nodes...)
+		enterTest(t, nodes[0], "tea", "ben")
+		ana.say(t, "one")
+		ana.moderate(t, room.ServerMute, "ben")
+		ana.moderate(t, room.Lock, "")
+		c.Split(map[string]int{"a": 1})
+		time.Sleep(3 * nodes[0].cfg.Grace)
+		require.True(t, nodes[1].find("tea") == nil && nodes[2].find("tea") == nil)
+
+		for i, user := range []string{"ben", "ana"} {
+			_, err := tryJoin(t, nodes[1+i], user, user)
+			require.NoError(t, err)
+		}
+		for _, rooms := range nodes[1:] {
+			wait.Until(t, "the lock is back", func() bool { return rooms.IsLocked("tea") })
+			assert.True(t, rooms.FindUser("tea", "ben").ServerMuted)
+			assert.Equal(t, room.Speaker, rooms.FindUser("tea", "ben").Role)
+			assert.Equal(t, room.Host, rooms.FindUser("tea", "ana").Role)
+			rooms.read("tea", func(state *replica.Replica) { assert.Len(t, state.Room().History(0, 0, 0), 1) })
+		}
+	})
+}
+
+func TestClosedRoomPassesNoChatToTheNextOne(t *testing.T) {
+	for _, names := range [][]string{{"a", "b"}, {"b", "a"}, {"c", "d"}, {"d", "c"}} { // either side wins the claim
+		t.Run(fmt.Sprint(names), func(t *testing.T) {
+			inCluster(t, func(t *testing.T, c testCluster) {
+				nodes := c.start(t, names...)
+				ana, ben := openTea(t, "ana", nodes...), enterTest(t, nodes[1], "tea", "ben")
+				ana.say(t, "private")
+				c.Split(map[string]int{names[0]: 1})
+				time.Sleep(5 * time.Second)
+				ana.moderate(t, room.Remove, "ben")
+				ana.Leave(t.Context(), "")
+				wait.Until(t, "the room ends", func() bool { return nodes[0].find("tea") == nil })
+				next := enterTest(t, nodes[0], "tea", "next")
+				c.Split(nil)
+				wait.Until(t, "ben is removed", func() bool { return ben.Room() == "" })
+				time.Sleep(5 * time.Second)
+				history, err := next.History(0, 0, 0)
+				require.NoError(t, err)
+				assert.Empty(t, history)
+			})
+		})
+	}
+}
+
 func TestDrainDoesNotWaitForARoomThatHasEndedOnAllSides(t *testing.T) {
 	inCluster(t, func(t *testing.T, c testCluster) {
 		nodes := c.start(t, "a", "b")

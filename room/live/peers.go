@@ -140,8 +140,9 @@ func (rs *Rooms) ClaimChanged(name string, now ownership.Claim, known bool) {
 }
 
 type replicaRequest struct {
-	Room string `json:"room"`
-	Wake bool   `json:"wake,omitempty"` // see replication.Survey
+	Room    string           `json:"room"`
+	Wake    bool             `json:"wake,omitempty"` // see replication.Survey
+	Remnant *replica.Lineage `json:"remnant,omitempty"`
 }
 
 type replicaResponse struct {
@@ -149,6 +150,8 @@ type replicaResponse struct {
 	Holds bool         `json:"holds"` // a replica with participants
 	// Created is when that room was opened, in Unix milliseconds. Nodes before node.Merging omit it.
 	Created int64 `json:"created,omitempty"`
+	// Continues means that the replica continues the request's remnant.
+	Continues bool `json:"continues,omitempty"`
 }
 
 func (rs *Rooms) serveReplica(_ context.Context, _ node.Process, q replicaRequest) (replicaResponse, error) {
@@ -156,6 +159,7 @@ func (rs *Rooms) serveReplica(_ context.Context, _ node.Process, q replicaReques
 	if r := rs.find(q.Room); r != nil {
 		r.read(func(state *replica.Replica) {
 			a.Holds, a.Created = state.Room().Len() > 0, state.Room().Info().CreatedAt.UnixMilli()
+			a.Continues = q.Remnant != nil && state.Continues(*q.Remnant)
 		})
 		if a.Holds && q.Wake {
 			r.complete(replication.Invited{Wake: true})
@@ -174,7 +178,8 @@ func (rs *Rooms) survey(name string, s replication.Survey) replication.Surveyed 
 		}
 	}
 	enough := func([]replicaResponse) bool { return true }
-	for _, a := range rpc.CallLikely(ctx, rs.nodes, found.Silent, kindReplica, replicaRequest{name, s.Wake}, enough) {
+	request := replicaRequest{Room: name, Wake: s.Wake}
+	for _, a := range rpc.CallLikely(ctx, rs.nodes, found.Silent, kindReplica, request, enough) {
 		found.Silent = slices.DeleteFunc(found.Silent, func(p node.Process) bool { return p == a.Node })
 		if a.Holds {
 			found.Holders = append(found.Holders, a.Node)

@@ -3,6 +3,7 @@ package live
 import (
 	"context"
 	"slices"
+	"sync"
 	"time"
 
 	"hubbub/cluster/link"
@@ -20,6 +21,38 @@ const kindRemnant = "remnant"
 // remnantInterval is how often a node checks whether the room of a remnant has an owner.
 const remnantInterval = time.Second
 
+// remnantIndex lists the kept remnants by room. It is safe for concurrent use.
+type remnantIndex struct {
+	mu     sync.Mutex
+	byName map[string][]*replica.Snapshot
+}
+
+func (x *remnantIndex) add(name string, state *replica.Snapshot) (remove func()) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if x.byName == nil {
+		x.byName = make(map[string][]*replica.Snapshot)
+	}
+	x.byName[name] = append(x.byName[name], state)
+	return func() {
+		x.mu.Lock()
+		defer x.mu.Unlock()
+		x.byName[name] = slices.DeleteFunc(x.byName[name], func(s *replica.Snapshot) bool { return s == state })
+		if len(x.byName[name]) == 0 {
+			delete(x.byName, name)
+		}
+	}
+}
+
+func (x *remnantIndex) of(name string) (all []replica.Snapshot) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	for _, state := range x.byName[name] {
+		all = append(all, *state)
+	}
+	return all
+}
+
 // keepRemnant holds the last state of a room that has ended here, until an owner of the same room has merged it, no node
 // can continue the room, or replication.RemnantTTL has passed. It does not block.
 func (rs *Rooms) keepRemnant(name string, payer quota.Key, remnant replication.Remnant) {
@@ -33,7 +66,9 @@ func (rs *Rooms) keepRemnant(name string, payer quota.Key, remnant replication.R
 		unsaved = 1
 	}
 	rs.unsavedRemnants.Add(unsaved)
+	forget := rs.remnants.add(name, &remnant.State)
 	rs.cfg.Tasks.Go(func() {
+		defer forget()
 		defer rs.memory.Release(payer, size)
 		ctx, cancel := context.WithTimeout(rs.ctx, replication.RemnantTTL)
 		defer cancel()
@@ -73,8 +108,9 @@ func (rs *Rooms) offerRemnant(ctx context.Context, state *replica.Snapshot) (mer
 	}
 	ctx, cancel := context.WithTimeout(ctx, attachTimeout)
 	defer cancel()
-	a, err := rpc.Call[replicaResponse](ctx, rs.nodes, claim.Owner, kindReplica, replicaRequest{Room: claim.Room})
-	if err != nil || a.Created != state.Model.CreatedAt.UnixMilli() {
+	a, err := rpc.Call[replicaResponse](ctx, rs.nodes, claim.Owner, kindReplica,
+		replicaRequest{Room: claim.Room, Remnant: new(state.Lineage())})
+	if err != nil || !a.Continues {
 		return false
 	}
 	stream, err := rs.nodes.Links.Open(ctx, claim.Owner, kindRemnant)

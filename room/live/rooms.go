@@ -75,14 +75,15 @@ type Config struct {
 //
 // It is safe for concurrent use. Lock order: room, Seat, Rooms, directory. No lock is held during network I/O.
 type Rooms struct {
-	cfg    Config
-	ctx    context.Context
-	nodes  *cluster.Nodes
-	self   node.Process
-	log    *slog.Logger
-	routes routes
-	memory *quota.Pool // bytes that rooms use beyond freeMemory
-	limit  atomic.Int64
+	cfg      Config
+	ctx      context.Context
+	nodes    *cluster.Nodes
+	self     node.Process
+	log      *slog.Logger
+	routes   routes
+	memory   *quota.Pool // bytes that rooms use beyond freeMemory
+	limit    atomic.Int64
+	remnants remnantIndex
 	// unsavedRemnants counts the remnants with something that no other node has.
 	unsavedRemnants atomic.Int64
 

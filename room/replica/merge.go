@@ -29,8 +29,10 @@ const (
 func Merge(own, other Snapshot, epoch uint64, writer string, presence func(node.Process) Presence) Snapshot {
 	m := merger{a: own, b: other, presence: presence}
 	if !own.Model.CreatedAt.Equal(other.Model.CreatedAt) {
-		// A room without participants has ended.
-		if len(other.Seats) > 0 && (len(own.Seats) == 0 || other.Model.CreatedAt.Before(own.Model.CreatedAt)) {
+		// A room without participants has ended, unless one of them has resumed.
+		isOlder := other.Model.CreatedAt.Before(own.Model.CreatedAt)
+		if len(other.Seats) > 0 && (len(own.Seats) == 0 || isOlder) ||
+			isOlder && other.Lineage().isResumedIn(own.Seats) {
 			m.a, m.b = other, own
 		}
 		m.b, m.separate = subordinate(m.b, m.a), true
@@ -67,14 +69,17 @@ type merger struct {
 // there: themselves, their messages, revocations, and restrictions. Those on users of the older room count only if all
 // moderators had their rights there too.
 func subordinate(s, older Snapshot) Snapshot {
-	if len(s.Seats) == 0 {
-		return Snapshot{}
+	if len(s.Seats) == 0 { // its clients are to learn why they have left
+		return Snapshot{Stamps: Stamps{Clock: s.Stamps.Clock, Users: withoutRoles(s.Stamps.Users, true)}}
 	}
+	known := recordsOf(&older)
 	var inside []string
-	for _, m := range older.Model.Members {
-		inside = append(inside, m.Participant.User)
+	for user, r := range known {
+		if r.seated || len(older.Seats) == 0 && r.Gone.Reason == room.TimedOut {
+			inside = append(inside, user)
+		}
 	}
-	usurped := isUsurped(&s, &older)
+	usurped := older.Config.Guests && isUsurped(recordsOf(&s), known)
 	restrictions := func(all []room.Decision) []room.Decision {
 		return slices.DeleteFunc(slices.Clone(all), func(d room.Decision) bool {
 			return d.State == room.StateUnrestricted || d.State == room.StateUnbanned ||
@@ -109,21 +114,26 @@ func subordinate(s, older Snapshot) Snapshot {
 	}
 	s.Stamps = s.Stamps.clone()
 	maps.DeleteFunc(s.Stamps.Room, func(key string, _ Stamp) bool { return !strings.HasPrefix(key, revokedPrefix) })
-	for user, t := range s.Stamps.Users {
-		if t.Written[fieldRole], t.Written[fieldMadeHost] = -1, 0; usurped {
-			t.Written[fieldExpelled] = 0
-		}
-		s.Stamps.Users[user] = t
-	}
+	s.Stamps.Users = withoutRoles(s.Stamps.Users, usurped)
 	return s
 }
 
+// withoutRoles returns trails whose roles lose every merge, and with pardon also their expulsions.
+func withoutRoles(trails map[string]Trail, pardon bool) map[string]Trail {
+	trails = maps.Clone(trails)
+	for user, t := range trails {
+		if t.Written[fieldRole], t.Written[fieldMadeHost] = -1, 0; pardon {
+			t.Written[fieldExpelled] = 0
+		}
+		trails[user] = t
+	}
+	return trails
+}
+
 // isUsurped reports whether somebody has moderated a room as its automatic host, and is no host of the older one.
-func isUsurped(s, older *Snapshot) bool {
-	here, there := recordsOf(s), recordsOf(older)
+func isUsurped(here, older map[string]record) bool {
 	for user, r := range here {
-		if older.Config.Guests && r.Written[fieldModerated] > 0 && r.Granted != room.Host &&
-			there[user].Participant.Role != room.Host {
+		if r.Written[fieldModerated] > 0 && r.Granted != room.Host && older[user].Participant.Role != room.Host {
 			return true
 		}
 	}

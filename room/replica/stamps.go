@@ -182,17 +182,3 @@ func (r *Replica) DepartureOf(user string) *Departure {
 
 // SeveredAt returns when the room last lost a node with a replica.
 func (r *Replica) SeveredAt() time.Time { return time.UnixMicro(int64(r.stamps.Room[severedKey])) }
-
-// Remnant returns the replica's state with all participants timed out. Merging it seats nobody.
-func (r *Replica) Remnant() Snapshot {
-	s := r.Snapshot()
-	users := make(map[string]Trail)
-	maps.Copy(users, s.Stamps.Users)
-	for _, m := range s.Model.Members {
-		p, t := m.Participant, users[m.Participant.User]
-		t.Gone = &Departure{At: s.Stamps.Clock, Reason: room.TimedOut, Participant: p, Seat: s.Seats[p.ID]}
-		users[p.User] = t
-	}
-	s.Stamps.Users, s.Model.Members, s.Seats = users, nil, nil
-	return s
-}

@@ -46,6 +46,8 @@ type Config struct {
 	Open func(now time.Time) *replica.Replica
 	// IsStored reports whether that state has the room's rules, because they are in the database.
 	IsStored func() bool
+	// Remnants returns the states of this node's Remnant outputs that have not been recovered, oldest first.
+	Remnants func() []replica.Snapshot
 	// Check may refuse a command before the owner sequences it.
 	Check       func(latest *replica.Replica, c *replica.Command) error
 	EncodeError func(error) []byte

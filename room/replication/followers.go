@@ -16,11 +16,12 @@ type follower struct {
 	Accepted
 
 	status    Status
-	asked     bool              // a Want is outstanding
-	wantsAll  bool              // its entries did not fit
-	offered   *replica.Snapshot // its state, to be merged
-	contained bool              // the owner's state has all of its replica
-	welcomed  bool              // it receives new entries
+	asked     bool               // a Want is outstanding
+	wantsAll  bool               // its entries did not fit
+	offered   *replica.Snapshot  // its state, to be merged
+	remnants  []replica.Snapshot // that came with it
+	contained bool               // the owner's state has all of its replica
+	welcomed  bool               // it receives new entries
 	relayed   bool
 	acked     uint64            // index of the last acknowledged entry
 	held      []replica.Command // buffered during a handover
@@ -89,7 +90,7 @@ func (l *leader) lose(f *follower) {
 func (l *leader) receive(f *follower, frame *Frame) {
 	switch {
 	case frame.CatchUp != nil && f.asked:
-		f.asked, f.offered = false, frame.CatchUp.Snapshot
+		f.asked, f.offered, f.remnants = false, frame.CatchUp.Snapshot, frame.CatchUp.Remnants
 		f.wantsAll = !l.fastForward(frame.CatchUp.Entries)
 	case frame.Status != nil:
 		f.status = *frame.Status
@@ -175,8 +176,8 @@ func (l *leader) absorb(f *follower) (changed bool) {
 	case f.asked || l.handover != nil:
 		return false
 	case f.offered != nil:
-		l.merge(*f.offered)
-		f.contained = true
+		l.merge(*f.offered, f.remnants...)
+		f.contained, f.remnants = true, nil
 	case l.takeover != nil && l.latest != nil && !f.wantsAll:
 		f.asked = true
 		l.send(f.Stream, Frame{Want: new(l.latest.Position())})

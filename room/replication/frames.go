@@ -68,6 +68,8 @@ type Bridge struct {
 type CatchUp struct {
 	Entries  []replica.Entry   `json:"entries,omitempty"`
 	Snapshot *replica.Snapshot `json:"snapshot,omitempty"`
+	// Remnants come with a follower's snapshot. One may be the end of the room that the owner continues.
+	Remnants []replica.Snapshot `json:"remnants,omitempty"`
 	// Generation is the sender's. Releases before mergingGeneration omit it.
 	Generation int `json:"generation,omitempty"`
 }

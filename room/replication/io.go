@@ -53,7 +53,7 @@ type (
 		Wake   bool
 		Bridge *Bridge
 	}
-	// Recovered is a Remnant. The owner merges it if it is of this room, and sets Merged if the room goes on.
+	// Recovered is a Remnant. The owner merges it if this room continues it, and sets Merged if the room goes on.
 	Recovered struct {
 		State  replica.Snapshot
 		Merged *bool
@@ -116,8 +116,7 @@ func (in Closed) apply(c *Core) {
 }
 
 func (in Recovered) apply(c *Core) {
-	if latest := c.Latest(); c.Owns() && latest != nil &&
-		latest.Room().Info().CreatedAt.Equal(in.State.Model.CreatedAt) {
+	if latest := c.Latest(); c.Owns() && latest != nil && latest.Continues(in.State.Lineage()) {
 		c.leader.merge(in.State)
 		*in.Merged = c.leader.latest.Room().Len() > 0
 	}

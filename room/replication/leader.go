@@ -274,10 +274,24 @@ func (l *leader) commitUntil(index uint64, saved bool) {
 }
 
 // merge joins another node's state with the room's, and sends the result to all followers.
-func (l *leader) merge(other replica.Snapshot) {
+func (l *leader) merge(other replica.Snapshot, remnants ...replica.Snapshot) {
 	l.commitAll()
 	if l.latest != nil {
-		other = replica.Merge(l.latest.Snapshot(), other, max(l.epoch(), other.Position.Epoch), l.writer, l.presence)
+		own := l.latest.Snapshot()
+		join := func(a, b replica.Snapshot) replica.Snapshot {
+			return replica.Merge(a, b, max(l.epoch(), b.Position.Epoch), l.writer, l.presence)
+		}
+		// A room that one side has closed must not pass its chat on to the next one of its name.
+		for _, r := range slices.Concat(l.cfg.Remnants(), remnants) {
+			switch created := r.Model.CreatedAt; {
+			case own.Model.CreatedAt.Equal(other.Model.CreatedAt):
+			case created.Equal(own.Model.CreatedAt):
+				own = join(own, r)
+			case created.Equal(other.Model.CreatedAt) && len(other.Seats) > 0:
+				other = join(other, r)
+			}
+		}
+		other = join(own, other)
 	}
 	l.latest = replica.Restore(other)
 	l.install(l.latest, true)

@@ -40,7 +40,8 @@ type process struct {
 	pipes    map[Stream]*pipe
 	requests map[uint64]simRequest
 	members  map[string]*roomsim.Session // by participant
-	resyncs  bool                        // the members are to be compared with the replica
+	remnants []*replica.Snapshot
+	resyncs  bool // the members are to be compared with the replica
 }
 
 type simRequest struct {
@@ -68,6 +69,7 @@ func (p *process) open() {
 		Open: func(now time.Time) *replica.Replica {
 			return replica.New(roomName, now, replica.Config{Grace: roomsim.Grace, History: 1000, Guests: true})
 		},
+		Remnants:    p.listRemnants,
 		IsStored:    func() bool { return false },
 		Check:       func(*replica.Replica, *replica.Command) error { return nil },
 		EncodeError: func(err error) []byte { return fmt.Appendf(nil, "%q", err) },
@@ -194,7 +196,8 @@ func (p *process) handle(out Output) {
 	case Synced:
 		p.resyncs = true
 	case Remnant:
-		p.offerRemnant(out.State, int(RemnantTTL/time.Second))
+		p.remnants = append(p.remnants, &out.State)
+		p.offerRemnant(&out.State, int(RemnantTTL/time.Second))
 	case Ended:
 		for _, id := range slices.Sorted(maps.Keys(p.pipes)) {
 			p.close(id)
@@ -320,16 +323,25 @@ func (p *process) invited(by *process, invite Invite) {
 	p.step(in)
 }
 
-func (p *process) offerRemnant(state replica.Snapshot, tries int) {
+func (p *process) listRemnants() (all []replica.Snapshot) {
+	for _, state := range p.remnants {
+		all = append(all, *state)
+	}
+	return all
+}
+
+func (p *process) offerRemnant(state *replica.Snapshot, tries int) {
 	p.sim.after(time.Second, p, func() {
 		merged := false
 		if last, valid := p.Claim(); valid && p.sim.connected(p, p.find(last.Owner)) {
 			owner := p.find(last.Owner)
-			owner.step(Recovered{state, &merged})
+			owner.step(Recovered{*state, &merged})
 			owner.settle()
 		}
 		if !merged && tries > 1 {
 			p.offerRemnant(state, tries-1)
+		} else {
+			p.remnants = slices.DeleteFunc(p.remnants, func(s *replica.Snapshot) bool { return s == state })
 		}
 	})
 }

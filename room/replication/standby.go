@@ -14,12 +14,16 @@ const (
 	inviteTimeout = time.Second
 	// invitationTTL is how long an invited node tries to follow.
 	invitationTTL = 3 * time.Second
+	// lonelyRounds is how often the owner looks for a candidate in vain before it lets its last standby leave. A node that
+	// has just restarted is known by then.
+	lonelyRounds = 3
 )
 
 // standbySearch is the owner's search for a second replica.
 type standbySearch struct {
 	next     time.Time // of the next attempt
 	invited  node.Process
+	lonely   int // attempts in a row without a candidate
 	failures map[node.Process]int
 }
 
@@ -32,7 +36,7 @@ func (s *standbySearch) fail(p node.Process) {
 
 func (s *standbySearch) succeed(p node.Process) {
 	delete(s.failures, p)
-	s.next, s.invited = time.Time{}, node.Process{}
+	s.next, s.invited, s.lonely = time.Time{}, node.Process{}, 0
 }
 
 // candidates returns the nodes that could take a replica, in rendezvous order.
@@ -58,7 +62,7 @@ func (l *leader) advanceStandby() bool {
 		replaces := func(other *follower) bool {
 			return other != f && other.welcomed && !other.status.Leaving && other.acked >= f.acked
 		}
-		if l.find(replaces) != nil || f.status.Leaving && l.standby.invited == (node.Process{}) && !l.hasStayer() {
+		if l.find(replaces) != nil || f.status.Leaving && l.standby.lonely >= lonelyRounds && !l.hasStayer() {
 			l.send(f.Stream, Frame{Dismissed: true})
 			l.followers = slices.DeleteFunc(l.followers, func(other *follower) bool { return other == f })
 			l.forgive(func(a absence) bool { return a.node == f.Peer })
@@ -87,7 +91,8 @@ func (l *leader) recruit() {
 	s.invited, s.next = node.Process{}, l.now.Add(inviteTimeout)
 	l.due(s.next)
 	candidates := slices.DeleteFunc(l.candidates(), func(n node.Member) bool { return l.followerOf(n.Process) != nil })
-	if len(candidates) > 0 {
+	if s.lonely++; len(candidates) > 0 {
+		s.lonely = 0
 		s.invited = slices.MinFunc(candidates,
 			func(a, b node.Member) int { return cmp.Compare(s.failures[a.Process], s.failures[b.Process]) }).Process
 		l.cfg.Emit(Invite{To: s.invited, Claim: l.claim})

@@ -106,7 +106,11 @@ func (c *Core) receive(frame *Frame) {
 		if c.corrupt {
 			want = replica.Position{}
 		}
-		c.send(u.stream, Frame{CatchUp: catchUpFrom(c.replica, want, 0)}) // the owner does not send its generation
+		reply := catchUpFrom(c.replica, want, 0) // the owner does not send its generation
+		if all := c.cfg.Remnants(); reply.Snapshot != nil && len(all) > 0 {
+			reply.Remnants = all[len(all)-1:]
+		}
+		c.send(u.stream, Frame{CatchUp: reply})
 	case frame.Welcome != nil:
 		c.welcome(frame.Welcome)
 	case frame.Entry != nil && u.welcomed:

@@ -52,6 +52,15 @@ func (l *ledger) endanger(node int) {
 	}
 }
 
+// endAllBut accounts for the rooms that no node has any longer. A user who resumes may bring only part of one back.
+func (l *ledger) endAllBut(open []time.Time) {
+	for _, writes := range l.writes {
+		for _, w := range writes {
+			w.exposed = w.exposed || w.acknowledged && !slices.ContainsFunc(open, w.created.Equal)
+		}
+	}
+}
+
 // secure records that a second node has everything that was acknowledged before a moment.
 func (l *ledger) secure(before time.Time) {
 	for _, writes := range l.writes {

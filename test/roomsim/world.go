@@ -116,6 +116,13 @@ func (w *world) sleep(d time.Duration) {
 			}
 		}
 	}
+	var open []time.Time
+	for _, n := range w.running() {
+		if state := w.Inspect(n).Replica; state != nil {
+			open = append(open, state.Room().Info().CreatedAt)
+		}
+	}
+	w.endAllBut(open)
 	if w.isCalm() {
 		w.secure(w.Now().Add(-2 * time.Second))
 	} else if !w.troubleFrom.IsZero() && w.Now().Sub(w.troubleFrom) > longestPartition {
