@@ -117,7 +117,8 @@ type (
 		Seq int `json:"seq"`
 		// Unix milliseconds.
 		Time int64 `json:"time"`
-		// For an ephemeral room in a cluster: no second node has the message yet. It is lost if the node fails before then.
+		// The message is lost if the node fails now: the database of a persistent room does not have it yet, or no second
+		// node of an ephemeral one.
 		Unsaved bool `json:"unsaved,omitempty"`
 	}
 

@@ -58,7 +58,7 @@ func (s *Service) Chat(c caller.Caller, room, text, nonce string) (caller.Contin
 		}
 		o := sharedPost(done.post)
 		o.Pending = done.pending
-		return objects.ChatResult{ID: chatID(o), Seq: o.Seq, Time: o.Time}, nil
+		return objects.ChatResult{ID: chatID(o), Seq: o.Seq, Time: o.Time, Unsaved: o.Seq == 0}, nil
 	}), nil
 }
 

@@ -190,3 +190,26 @@ it("replaces a room's messages when `merges` changes", async () => {
   expect(emitted).toEqual(["c1", "resent", "last", "a1"]);
   expect(timeline.posts.map(({ text, seq }) => `${seq} ${text}`)).toEqual(["1 a1", "2 resent", "3 last", "4 c1"]);
 });
+
+it.each([0, 1])("sends an unsaved message again that its node has lost, after %i others", async (others) => {
+  fakeBrowser();
+  const server = new FakeServer();
+  let history = [message("old", 1)].slice(0, others);
+  const nonces: unknown[] = [];
+  server.answers["history"] = ({ params }) => ({ result: { messages: pageOf(history, params) } });
+  server.answers["chat"] = ({ params }) => {
+    const sent = message(`ID ${nonces.push(params["nonce"])}`, history.length + 1, String(params["text"]));
+    history.push(sent);
+    return { result: { ...sent, ...(nonces.length === 1 && { unsaved: true }) } };
+  };
+  const { room } = await enter();
+  await settle();
+  await room.chat("hello");
+
+  history = history.slice(0, others);
+  server.room = { ...server.room, version: 3, merges: 1 };
+  server.connection.notify("room_updated", { room: server.room, version: 3 });
+  await settle();
+  expect(nonces).toEqual([nonces[0], nonces[0]]);
+  expect(room.messages.map(({ id }) => id)).toEqual(history.map(({ id }) => id));
+});

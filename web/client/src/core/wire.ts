@@ -347,8 +347,8 @@ export interface ChatResult {
   /** Unix milliseconds. */
   readonly time: number;
   /**
-   * For an ephemeral room in a cluster: no second node has the message yet. It is lost if the node
-   * fails before then.
+   * The message is lost if the node fails now: the database of a persistent room does not have it
+   * yet, or no second node of an ephemeral one.
    */
   readonly unsaved?: true;
 }

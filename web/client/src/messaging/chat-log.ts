@@ -14,6 +14,8 @@ export interface ChatLogHandlers {
   message: (message: Message) => void;
   /** `messages` was replaced. */
   changed: () => void;
+  /** The server no longer has a message. Returns whether it is sent again, and so leaves the list. */
+  lost?: (message: Message) => boolean;
 }
 
 /** Caps memory use in long-lived tabs. Older messages remain available from `Room.history`. */
@@ -171,11 +173,13 @@ export class ChatLog {
       if (twin >= 0) gone.splice(twin, 1);
       return twin < 0;
     });
+    const lost = found.length > 0 ? gone : older.filter((m) => !this.#earlier.has(m));
+    const resent = lost.filter((m) => this.#handlers.lost?.(m));
     const later = [...this.#buffered.values()].filter((m) => !covered.has(m));
     this.#buffered.clear();
     this.#diverged = false;
     this.#last = found.at(-1)?.seq ?? 0;
-    this.#show([...older, ...found, ...unstored], fresh);
+    this.#show([...older.filter((m) => !resent.includes(m)), ...found, ...unstored], fresh);
     for (const message of later) this.receive(message);
   }
 

@@ -19,11 +19,15 @@ export interface RoomChatHandlers {
   changed: () => void;
 }
 
+const MAX_UNSAVED = 200;
+
 /** Sends and receives a room's chat. In an encrypted room, all text passes through `EncryptedChat`. */
 export class RoomChat {
   readonly #cipher: EncryptedChat | undefined;
   readonly #handlers: RoomChatHandlers;
   readonly #log: ChatLog;
+  /** The nonces of our latest messages that only one node had, by ID. */
+  readonly #unsaved = new Map<string, string>();
 
   constructor(cipher: EncryptedChat | undefined, handlers: RoomChatHandlers) {
     this.#cipher = cipher;
@@ -36,6 +40,11 @@ export class RoomChat {
         else if (kind === "whisper") handlers.whisper(message);
       },
       changed: handlers.changed,
+      lost: ({ id, text }) => {
+        const nonce = this.#unsaved.get(id);
+        if (nonce !== undefined) this.#send(text, nonce).catch(() => undefined); // the room refuses it now
+        return this.#unsaved.delete(id);
+      },
     });
   }
 
@@ -74,11 +83,17 @@ export class RoomChat {
     this.#log.restart();
   }
 
-  async send(text: string): Promise<Message> {
-    const [cipher, params] = [this.#cipher, { text, nonce: newNonce() }];
-    const { id, seq, time } = await (cipher
-      ? this.#sendSealed(cipher, () => cipher.seal(this.#handlers.self().user, text))
+  send(text: string): Promise<Message> {
+    return this.#send(text, newNonce());
+  }
+
+  async #send(text: string, nonce: string): Promise<Message> {
+    const [cipher, params] = [this.#cipher, { text, nonce }];
+    const { id, seq, time, unsaved } = await (cipher
+      ? this.#sendSealed(cipher, () => cipher.seal(this.#handlers.self().user, text), nonce)
       : this.#handlers.request("chat", params, { repeat: true }));
+    if (unsaved) this.#unsaved.set(id, nonce);
+    if (this.#unsaved.size > MAX_UNSAVED) this.#unsaved.delete(this.#unsaved.keys().next().value!);
     if (!cipher) text = asSent(params).text;
     const { id: participant, user, name } = this.#handlers.self();
     const message: Message = { id, seq, participant, user: { id: user, name }, text, time };
@@ -106,8 +121,7 @@ export class RoomChat {
     return [...(this.#cipher?.visible(found) ?? found)];
   }
 
-  #sendSealed(cipher: EncryptedChat, seal: () => Promise<string>): Promise<Result<"chat">> {
-    const nonce = newNonce();
+  #sendSealed(cipher: EncryptedChat, seal: () => Promise<string>, nonce = newNonce()): Promise<Result<"chat">> {
     return cipher.deliver(seal, (text, check) =>
       this.#handlers.request("chat", { text, nonce }, { repeat: true, check }),
     );
