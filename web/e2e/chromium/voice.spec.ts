@@ -121,19 +121,19 @@ test("two people hear each other, and never themselves, across audio controls", 
     await choose("off");
     await expect(ben.get("settings-noise-failed")).toHaveCount(0);
 
-    const worklets = await ben.page.evaluateHandle(() => {
-      const nodes: AudioNode[] = [];
-      window.AudioWorkletNode = class extends AudioWorkletNode {
-        constructor(...args: ConstructorParameters<typeof AudioWorkletNode>) {
+    const workers = await ben.page.evaluateHandle(() => {
+      const all: Worker[] = [];
+      window.Worker = class extends Worker {
+        constructor(...args: ConstructorParameters<typeof Worker>) {
           super(...args);
-          nodes.push(this);
+          all.push(this);
         }
       };
-      return nodes;
+      return all;
     });
     await choose("strong");
     await expect(ben.get("settings-meter-before")).toBeVisible();
-    await worklets.evaluate((nodes) => nodes.forEach((node) => node.disconnect()));
+    await workers.evaluate((all) => all.forEach((worker) => worker.terminate()));
     await expect(ben.get("settings-noise-failed")).toBeVisible();
     await expectToHear(ada, [ben.appearance.tones[1]!]);
     await choose("off");

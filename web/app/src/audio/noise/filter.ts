@@ -1,5 +1,6 @@
-import { createDenoiser, RATE, type Denoiser } from "./model";
-import { monitor } from "./monitor";
+import { framePipeline } from "./frames";
+import { graphPipeline } from "./graph";
+import { monitor, type Pipeline } from "./monitor";
 
 /** Milliseconds for loading the model and its worklets. */
 const LOAD_TIMEOUT = 30_000;
@@ -9,9 +10,7 @@ export class NoiseFilter {
   /** The denoised track. It ends when the input does. */
   readonly track: MediaStreamTrack;
   readonly #input: MediaStreamTrack;
-  readonly #context = new AudioContext({ sampleRate: RATE, latencyHint: "interactive" });
-  readonly #destination = new MediaStreamAudioDestinationNode(this.#context, { channelCount: 1 });
-  #denoiser: Denoiser | undefined;
+  readonly #pipeline: Pipeline;
   #stopMonitor: (() => void) | undefined;
   #closed = false;
 
@@ -44,7 +43,8 @@ export class NoiseFilter {
 
   private constructor(input: MediaStreamTrack) {
     this.#input = input;
-    this.track = this.#destination.stream.getAudioTracks()[0]!;
+    this.#pipeline = framePipeline(input) ?? graphPipeline(input);
+    this.track = this.#pipeline.track;
     this.track.contentHint = "speech";
     input.addEventListener("ended", this.#ended);
   }
@@ -53,22 +53,16 @@ export class NoiseFilter {
     this.#closed = true;
     this.#stopMonitor?.();
     this.#input.removeEventListener("ended", this.#ended);
-    this.#denoiser?.close();
+    this.#pipeline.close();
     this.track.stop();
-    void this.#context.close().catch(() => {});
   }
 
   async #connect(started: () => void, failed: () => void): Promise<void> {
-    const source = new MediaStreamAudioSourceNode(this.#context, { mediaStream: new MediaStream([this.#input]) });
-    const denoiser = await createDenoiser(this.#context, failed);
-    if (this.#closed) return denoiser.close();
-    this.#denoiser = denoiser;
-    source.connect(denoiser.input);
-    denoiser.output.connect(this.#destination);
-    this.#stopMonitor = monitor(this.#input, this.#context, source, denoiser.output, { started, failed });
+    await this.#pipeline.connect(failed);
+    if (!this.#closed) this.#stopMonitor = monitor(this.#input, this.#pipeline, { started, failed });
   }
 
-  /** Web Audio tracks never end on their own, so forward the input's `ended` event. */
+  /** The output never ends on its own, so forward the input's `ended` event. */
   readonly #ended = (): void => {
     this.track.stop();
     this.track.dispatchEvent(new Event("ended"));

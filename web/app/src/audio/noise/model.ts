@@ -6,6 +6,9 @@ import trebleWorklet from "./treble.worklet.ts?worker&url";
 /** The only sample rate that the model and its filters support. */
 export const RATE = 48_000;
 
+/** The scripts of the model's processor, and of the one that follows it. */
+export const MODULES = [worklet, trebleWorklet];
+
 /** A noise suppression subgraph. */
 export interface Denoiser {
   readonly input: AudioNode;
@@ -18,11 +21,7 @@ export interface Denoiser {
  * crashes and goes silent.
  */
 export async function createDenoiser(context: BaseAudioContext, failed: () => void): Promise<Denoiser> {
-  const [wasmBinary] = await Promise.all([
-    loadModel(),
-    context.audioWorklet.addModule(worklet),
-    context.audioWorklet.addModule(trebleWorklet),
-  ]);
+  const [wasmBinary] = await Promise.all([loadModel(), ...MODULES.map((url) => context.audioWorklet.addModule(url))]);
   const input = new GainNode(context);
   // The package's types require an AudioContext, but a BaseAudioContext suffices.
   const voice = new GtcrnWorkletNode(context as AudioContext, { maxChannels: 1, wasmBinary });
@@ -38,7 +37,7 @@ export async function createDenoiser(context: BaseAudioContext, failed: () => vo
  * when compiling fails (`gtcrn/workletProcessor.ts`). Compiling here too exposes a corrupt file, and a
  * CSP without 'wasm-unsafe-eval'.
  */
-async function loadModel(): Promise<ArrayBuffer> {
+export async function loadModel(): Promise<ArrayBuffer> {
   const response = await fetch(model);
   if (!response.ok) throw new Error(`loading the noise model failed with status ${response.status}`);
   const binary = await response.arrayBuffer();
