@@ -149,7 +149,7 @@ test("a call resumes after a reload when the account and guest names differ", as
   app = new App(connect);
   vi.spyOn(app.page.microphone, "open").mockImplementation(async () => (app.page.microphone.track = track));
   await vi.waitFor(() => expect(app.navigation.session).not.toBeNull());
-  expect([app.navigation.call?.id, connect.mock.calls]).toEqual(["c1", [["Ada", "r", undefined]]]);
+  expect([app.navigation.call?.id, connect.mock.calls]).toEqual(["c1", [["Ada", "r", undefined, undefined]]]);
   // The browser would ask for the microphone: the call does not wait for that.
   expect(client.join).toHaveBeenCalledWith("call:c1", {
     muted: true,

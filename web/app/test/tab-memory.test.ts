@@ -50,7 +50,7 @@ test("the guest token is sent on each connection until sign-in", () => {
     home: undefined as object | undefined,
   });
   const connection = new Connection((...how) => {
-    made.push(how);
+    made.push(how.slice(0, 3));
     return (client = Object.assign(new Client(), { guest: undefined, home: undefined })) as unknown as VoiceClient;
   });
   const told = (guest: string | undefined, home?: object) => {

@@ -24,6 +24,7 @@ export { guardRoomKey } from "./keylink/known-keys.js";
 export { parseRoomLink, type RoomLink } from "./keylink/room-link.js";
 export { HubbubError } from "./core/errors.js";
 export { lookAround, lookAt, lookInside } from "./connection/http.js";
+export { openSocket } from "./connection/socket.js";
 export { Emitter } from "./core/emitter.js";
 export {
   acquireMicrophone,

@@ -55,12 +55,21 @@
   const debounceMs = 400;
 
   onMount(() => {
-    void preJoin.refresh().then(() => {
+    let shown = true;
+    const refresh = async () => {
+      await preJoin.refresh();
+      if (shown && preJoin.selected && !denied && !connection.client) connection.earlySocket.renew();
+    };
+    void refresh().then(() => {
       if (!page.name) nameField?.focus();
       onready();
     });
-    const look = setInterval(() => document.visibilityState === "visible" && void preJoin.refresh(), interval);
-    return () => clearInterval(look);
+    const look = setInterval(() => document.visibilityState === "visible" && void refresh(), interval);
+    return () => {
+      shown = false;
+      clearInterval(look);
+      connection.earlySocket.close();
+    };
   });
   // Typing a name or signing in resolves this error.
   $effect(() => {

@@ -273,7 +273,7 @@ export class App {
 function connectionByToken(page: Page, given: () => string | undefined): Connection {
   const client = { name: "hubbub-app", version: "1" };
   let Client: typeof SDKClient;
-  const connect: Connect = (name, resume, guest) => {
+  const connect: Connect = (name, resume, guest, socket) => {
     const token = page.claims ? given() : undefined;
     return new Client({
       name,
@@ -287,6 +287,7 @@ function connectionByToken(page: Page, given: () => string | undefined): Connect
       ...(token && { token }),
       ...(resume && { resume }),
       ...(guest && { guest }),
+      ...(socket && { socket }),
     });
   };
   return new Connection(connect, page.memory, async () => void ({ Client } = await import("./app/client-chunk")));

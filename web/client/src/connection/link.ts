@@ -1,8 +1,9 @@
 import { HubbubError } from "../core/errors.js";
 import { Heartbeat } from "./heartbeat.js";
-import { CloseCode, SUBPROTOCOL, type ConnectResult } from "../core/protocol.js";
+import { CloseCode, type ConnectResult } from "../core/protocol.js";
 import { RpcConnection, type Closed } from "./rpc.js";
 import type { Method, Params, Result, ServerNotification } from "./rpc-types.js";
+import { openSocket } from "./socket.js";
 
 export interface LinkHandlers {
   notification: (link: Link, ...notification: ServerNotification) => void;
@@ -26,9 +27,8 @@ export class Link {
   /** Shared by concurrent calls of `verify`, so that they open one second link. */
   #doubt: { readonly abort: AbortController; readonly callers: Set<object> } | undefined;
 
-  private constructor(url: string, handlers: LinkHandlers) {
+  private constructor(socket: WebSocket, handlers: LinkHandlers) {
     this.#handlers = handlers;
-    const socket = new WebSocket(url, SUBPROTOCOL);
     this.#rpc = new RpcConnection(socket, {
       notification: (...notification) => handlers.notification(this, ...notification),
       closed: (how) => {
@@ -40,13 +40,13 @@ export class Link {
 
   /** Rejects with `unreachable`, `timeout`, `closed` (when aborted), or the server's refusal. */
   static async open(
-    url: string,
+    to: string | WebSocket,
     params: Params<"connect">,
     handlers: LinkHandlers,
     signal: AbortSignal,
   ): Promise<Link> {
     if (signal.aborted) throw new HubbubError(0, "closed", "connection attempt aborted");
-    const link = new Link(url, handlers);
+    const link = new Link(typeof to === "string" ? openSocket(to) : to, handlers);
     const abort = () =>
       signal.reason === FALSE_ALARM ? link.#rpc.discard(CloseCode.Abandoned, FALSE_ALARM) : link.abandon("aborted");
     signal.addEventListener("abort", abort, { once: true });

@@ -60,6 +60,7 @@ export class RpcConnection {
   constructor(socket: WebSocket, handlers: RpcHandlers) {
     this.#socket = socket;
     this.#handlers = handlers;
+    this.#opened = socket.readyState === OPEN;
     socket.onopen = () => {
       this.#opened = true;
       for (const text of this.#unsent.splice(0)) socket.send(text);

@@ -46,6 +46,7 @@ export class Session {
   #resume: string | undefined;
   /** The resume token from the options, which is used for one `connect` only. */
   #usedResume: string | undefined;
+  #earlySocket: WebSocket | undefined;
   #name: string | undefined;
   readonly #provided: ProvidedToken = {};
   #guest: string | undefined;
@@ -77,6 +78,7 @@ export class Session {
     this.#name = options.name;
     this.#token = options.token;
     this.#guest = options.guest;
+    this.#earlySocket = options.socket;
   }
 
   /** The signaling URL. */
@@ -391,8 +393,10 @@ export class Session {
     return openWithToken(this.#token, params, this.#provided, async (complete) => {
       // Checked first where possible, because connecting already takes the other user's queued messages.
       if (!signal.aborted && this.#identity.excludesToken(complete.token)) throw this.#refuseUser();
+      const early = this.#earlySocket;
+      this.#earlySocket = undefined;
       const link = await Link.open(
-        this.#url,
+        early && early.readyState <= early.OPEN ? early : this.#url,
         this.guard.pass(complete),
         {
           notification: (from, ...notification) => this.#notified(from, ...notification),

@@ -35,6 +35,8 @@ export interface ClientOptions {
   token?: string | (() => Promise<string>);
   /** Resume token from `Client.suspend`. The first `connect` resumes that session unless it has expired. */
   resume?: string;
+  /** A socket from `openSocket` for the first `connect`. It has the cookies of the time at which it was opened. */
+  socket?: WebSocket;
   /**
    * Guest token from an earlier `Client.guest`, which restores the identity for up to a day. Ignored for users with an
    * account or their own access token.

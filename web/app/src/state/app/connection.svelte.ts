@@ -1,5 +1,6 @@
 import type { Call, Ended, Home, MovedEvent, Post, User, UserState, Whisper } from "@hubbub/client";
 import { BlockFilter } from "./block-filter.svelte";
+import { EarlySocket } from "./early-socket";
 import { TabMemory } from "./tab-memory";
 import type { VoiceClient } from "./voice-client";
 
@@ -7,7 +8,7 @@ import type { VoiceClient } from "./voice-client";
 export type PrivateMessage = Whisper & Pick<Post, "files"> & { readonly encrypted?: true };
 
 /** Creates a client. `resume` is the previous page's resume token, and `guest` is a guest token. */
-export type Connect = (name: string, resume?: string, guest?: string) => VoiceClient;
+export type Connect = (name: string, resume?: string, guest?: string, socket?: WebSocket) => VoiceClient;
 
 /** The page's connection to the server, which outlives rooms and calls. */
 export class Connection {
@@ -26,6 +27,8 @@ export class Connection {
   pending = $state(0);
   /** Whether a server ban ended the account's last session. */
   banned = false;
+  /** Only for a join from the lobby: after a sign-in, it would lack the cookie. */
+  readonly earlySocket = new EarlySocket();
 
   oncall: (call: Call) => void = () => {};
   onwhisper: (whisper: PrivateMessage) => void = () => {};
@@ -57,11 +60,11 @@ export class Connection {
   }
 
   /** Returns a client for this name, reusing the current one if possible. The caller awaits `prepare` first, and then `connect`. */
-  open(name: string, resume?: string): VoiceClient {
+  open(name: string, resume?: string, socket?: WebSocket): VoiceClient {
     const same = this.#name === name || this.home?.account !== undefined;
     if (resume === undefined && this.client && same && this.client.state !== "closed") return this.client;
     this.close();
-    const client = this.#connect(name, resume, this.#memory.guest);
+    const client = this.#connect(name, resume, this.#memory.guest, socket);
     this.#name = name;
     this.#stops = [
       client.on("state", () => this.#syncUser(client)),

@@ -271,6 +271,7 @@ export class Rooms {
     this.name = room;
     this.joining = true;
     void this.#navigation.loadSession(); // while the microphone opens
+    this.#connectMeanwhile(name).catch(() => {}); // joining reports it
     try {
       if (preferences.joinAs === "listen") microphone.close();
       // Without a microphone the user joins muted, and the room says so.
@@ -281,6 +282,14 @@ export class Rooms {
     } finally {
       this.joining = false;
     }
+  }
+
+  /** Connects, which seats the user nowhere, while the microphone opens and the room is looked up. */
+  async #connectMeanwhile(name: string): Promise<void> {
+    const connection = this.#connection;
+    await connection.prepare();
+    if (this.joining && !connection.client)
+      await connection.open(name, undefined, connection.earlySocket.take()).connect();
   }
 
   async #resume(suspended: SuspendedSession): Promise<void> {
