@@ -199,13 +199,14 @@ e2e-firefox: build ## Tests: Firefox tests, in a network namespace (root or sudo
 kills: ## Release checks: Kill servers and databases 200 times, and check that no acknowledged message is lost (10 min)
 	go test -run=SurvivesKill -count=1 -timeout=60m ./cmd/hubbub -kills=100
 
-MEASUREMENTS := first-load main-thread join-time first-picture lip-sync noise lossy-sound merged-sound listen-start call-conditions encryption
+MEASUREMENTS := first-load main-thread join-time first-picture lip-sync noise lossy-sound merged-sound listen-start call-conditions delay encryption
 
 .PHONY: measure $(MEASUREMENTS)
 measure: build ## Benchmarks: Measure in Chromium; WHAT=join-time, or another from web/e2e/README.md
-ifeq ($(WHAT),call-conditions)
+ifneq ($(filter call-conditions delay,$(WHAT)),)
 	cd web/e2e && $(if $(BINARY),BINARY=$(abspath $(BINARY))) ../../scripts/in-network-namespace \
-		$(if $(IN_FIREFOX),../../scripts/with-null-audio) npm run conditions
+		$(if $(IN_FIREFOX)$(filter delay,$(WHAT)),../../scripts/with-null-audio) \
+		npm run conditions -- $(if $(filter delay,$(WHAT)),delay,cases)
 else
 	cd web/e2e && npm run measure -- $(or $(filter $(MEASUREMENTS),$(WHAT)),$(error set WHAT to one of: $(MEASUREMENTS)))
 endif
@@ -302,9 +303,9 @@ sizes: $(VERSITYGW) ## Benchmarks: Measure the cost at scale for docs/reference/
 	VERSITYGW=$(CURDIR)/$(VERSITYGW) go test ./test/sizes -run='^$$' -bench='$(or $(SIZES),.)' -benchtime=1x -timeout=60m $(if $(KEEP),-keep=$(abspath $(KEEP)))
 
 .PHONY: faults
-faults: ## Benchmarks: Measure failover times against their bounds; FAULT=Drain for some (25 min; root or sudo)
+faults: ## Benchmarks: Measure failover times against their bounds; FAULT=Drain REPEAT=2 for less (25 min; root or sudo)
 	scripts/install-test-deps all
-	go test -count=1 -timeout=3h -v ./test/blackbox/cluster -faults -run='$(or $(FAULT),.)' | grep -v '^=== '
+	go test -count=1 -timeout=3h -v ./test/blackbox/cluster -faults -runs=$(or $(REPEAT),0) -run='$(or $(FAULT),.)' | grep -v '^=== '
 
 # Each line has a release and its commit, oldest first.
 RELEASES_FILE := packaging/releases.txt

@@ -85,13 +85,15 @@ func timeChat(people ...*testclient.Person) time.Duration {
 	room := testclient.Unique("chat")
 	for _, p := range people {
 		p.MustJoin(client.JoinParams{Room: room})
-		defer p.MustLeaveRoom()
 	}
 	times := make([]time.Duration, 900)
 	for i := range times {
 		began := time.Now()
 		people[i%len(people)].MustChat("hello")
 		times[i] = time.Since(began)
+	}
+	for _, p := range people {
+		p.MustLeaveRoom()
 	}
 	return median(times)
 }

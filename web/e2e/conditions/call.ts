@@ -5,6 +5,7 @@ import { TONES } from "../src/tones.ts";
 import { Link, type Protocol } from "./link.ts";
 import { PROBE } from "./probe.ts";
 import { type Role, settings } from "./settings.ts";
+import type { Jack } from "./sound-card.ts";
 import { type Camera, cameraScript, screenScript, speechScript } from "./sources.ts";
 
 /** What a participant does in a call. */
@@ -13,7 +14,11 @@ export interface Part {
   /** Whether they are behind the emulated link. Exactly one participant is. */
   linked?: boolean;
   /** A tone never pauses, so it keeps its bitrate and shows every gap. Without a voice, they are muted. */
-  voice?: "speech" | "tone";
+  voice?: "speech" | "tone" | "microphone";
+  /** Their place on the sound card, which gives them a browser of their own with real audio devices. */
+  jack?: Jack;
+  /** The app's settings, by name. */
+  preferences?: Record<string, unknown>;
   camera?: Camera;
   screen?: boolean;
   /** Whether they display video at full size. Other windows are small, to save CPU. */
@@ -41,7 +46,7 @@ export class Call {
 
   constructor(
     readonly kind: "hubbub" | "direct",
-    private readonly browserFor: (role: Role | undefined) => Browser,
+    private readonly browserFor: (part: Part) => Promise<Browser>,
     private readonly connect: Connect,
   ) {}
 
@@ -59,13 +64,17 @@ export class Call {
     this.link.close();
   }
 
-  private async open({ role, linked, voice, camera, screen, watches }: Part): Promise<Page> {
-    const page = await (await this.browserFor(role).createBrowserContext()).newPage();
+  private async open(part: Part): Promise<Page> {
+    const { linked, voice, camera, screen, watches, preferences = {} } = part;
+    const page = await (await (await this.browserFor(part)).createBrowserContext()).newPage();
     page.setDefaultTimeout(60_000);
     page.on("pageerror", (error) => console.error(`uncaught in a page: ${String(error)}`));
     await page.setViewport(watches ? { width: 1440, height: 900 } : { width: 800, height: 450 });
     const scripts = [SLOW_DISPLAY, instrumentScript([TONES[4 * this.participants.length]!]), PROBE];
     if (voice === "speech") scripts.push(await speechScript());
+    if (voice === "microphone") scripts.push("delete navigator.mediaDevices.getUserMedia;"); // the instrument's
+    for (const [name, value] of Object.entries(preferences))
+      scripts.push(`localStorage["hubbub.preference.${name}"] = ${JSON.stringify(JSON.stringify(value))};`);
     if (camera) scripts.push(cameraScript(camera));
     if (screen) scripts.push(screenScript());
     if (linked) {
@@ -82,10 +91,13 @@ export class Call {
 
 /** Serialized into the page: replaces every remote ICE candidate with one that leads across the link. */
 function routeAcrossLink(host: string): void {
+  // The server's ports are kept, so that a later answer is applied without a detour through the test.
+  const known = sessionStorage as Record<string, string | undefined>;
   const reroute = async (line: string) => {
     if (!line.startsWith("a=candidate:")) return line;
     const fields = line.split(" "); // foundation, component, transport, priority, address, port, ...
-    const port = await window.portAcrossLink(fields[2]!.toLowerCase() as Protocol, Number(fields[5]));
+    const [protocol, far] = [fields[2]!.toLowerCase() as Protocol, Number(fields[5])];
+    const port = (known[`${protocol} ${far}`] ??= String(await window.portAcrossLink(protocol, far)));
     return [...fields.slice(0, 4), host, port, ...fields.slice(6)].join(" ");
   };
   window.RTCPeerConnection = class extends RTCPeerConnection {

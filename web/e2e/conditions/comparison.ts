@@ -3,21 +3,30 @@ import { mkdir } from "node:fs/promises";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { cpus } from "node:os";
-import type { Browser } from "puppeteer-core";
+import puppeteer, { type Browser } from "puppeteer-core";
 import { afterAll, beforeAll, test } from "vitest";
 import { launchChromium, launchFirefox } from "../firefox/person.ts";
+import { CHROMIUM, CHROMIUM_SHELL_ARGS } from "../src/browsers.ts";
 import { Server } from "../src/server.ts";
-import { Call } from "./call.ts";
+import { Call, type Part } from "./call.ts";
 import { directly } from "./direct.ts";
 import { fixed } from "./figures.ts";
 import { throughHubbub } from "./hubbub.ts";
-import { type Role, settings } from "./settings.ts";
+import { settings } from "./settings.ts";
+import { environmentOf, type Jack } from "./sound-card.ts";
 
 /** Runs one call, and returns the figures of its table cell. */
 export type Measure = (call: Call) => Promise<string[]>;
 
-/** Declares a case. `id` selects it, and `direct: false` marks one that has no counterpart without a server. */
-export type Compare = (id: string, title: string, measure: Measure, options?: { direct: boolean }) => void;
+export interface CaseOptions {
+  /** False for a case that has no counterpart without a server. */
+  direct?: boolean;
+  /** The server's. */
+  flags?: string[];
+}
+
+/** Declares a case, which `id` selects. */
+export type Compare = (id: string, title: string, measure: Measure, options?: CaseOptions) => void;
 
 /** The share of the machine's CPU above which a cell carries a warning. */
 const SATURATED = 0.85;
@@ -27,7 +36,11 @@ export function setUpComparison(): Compare {
   let chromium: Browser | undefined;
   let firefox: Browser | undefined;
   const emptyPage = createServer((_, response) => response.setHeader("Content-Type", "text/html").end("<body>"));
-  const browserFor = (role: Role | undefined) => (role && role === settings.inFirefox ? firefox! : chromium!);
+  const plugged: Partial<Record<Jack, Browser>> = {};
+  const browserFor = async ({ role, jack }: Part) => {
+    if (jack) return (plugged[jack] ??= await launchWithDevices(environmentOf(jack)));
+    return role && role === settings.inFirefox ? firefox! : chromium!;
+  };
 
   beforeAll(async () => {
     await once(emptyPage.listen(0, "127.0.0.1"), "listening");
@@ -39,14 +52,14 @@ export function setUpComparison(): Compare {
   });
 
   afterAll(async () => {
-    await Promise.all([chromium?.close(), firefox?.close()]);
+    await Promise.all([chromium, firefox, ...Object.values(plugged)].map(async (browser) => browser?.close()));
     emptyPage.close();
   });
 
-  return (id, title, measure, { direct } = { direct: true }) => {
+  return (id, title, measure, { direct = true, flags = [] } = {}) => {
     test(id, async () => {
       const cells = ["failed", "–"];
-      const server = await Server.start({ mediaIP: settings.mediaIP, binary: settings.binary });
+      const server = await Server.start({ mediaIP: settings.mediaIP, binary: settings.binary, flags });
       try {
         cells[0] = await run(id, new Call("hubbub", browserFor, throughHubbub(server)), measure);
         if (!direct || !settings.direct) return;
@@ -58,6 +71,15 @@ export function setUpComparison(): Compare {
       }
     });
   };
+}
+
+function launchWithDevices(environment: Record<string, string>): Promise<Browser> {
+  return puppeteer.launch({
+    executablePath: CHROMIUM,
+    env: { ...process.env, ...environment },
+    args: CHROMIUM_SHELL_ARGS.filter((argument) => !argument.startsWith("--use-fake-device")),
+    ignoreDefaultArgs: ["--mute-audio"],
+  });
 }
 
 function printRow(...cells: string[]): void {

@@ -11,11 +11,11 @@ export function directly(address: string): Connect {
   return async (participants) => {
     await Promise.all(participants.map(({ page }) => page.goto(address)));
     const linked = participants.find((participant) => participant.linked)!;
-    for (const other of participants) if (other !== linked) await connect(linked, other);
+    for (const other of participants) if (other !== linked) await connectPair(linked, other);
   };
 }
 
-async function connect(linked: Participant, other: Participant): Promise<void> {
+export async function connectPair(linked: Participant, other: Participant): Promise<void> {
   const tune = (sdp: string) => sdp.replaceAll("useinbandfec=1", OPUS);
   const part = ({ voice, camera, screen, watches }: Part): Part => ({ voice, camera, screen, watches });
   const offer = await linked.page.evaluate(describe, part(linked), undefined);

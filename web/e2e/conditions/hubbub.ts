@@ -4,10 +4,12 @@ import type { Server } from "../src/server.ts";
 import type { Connect, Participant } from "./call.ts";
 import { settings } from "./settings.ts";
 
+export const ROOM = "conditions";
+
 /** Connects the participants in a room of the web app. */
 export function throughHubbub(server: Server): Connect {
   return async (participants, link) => {
-    const path = `/r/conditions${settings.encrypted ? `#k=${newRoomKey()}` : ""}`;
+    const path = `/r/${ROOM}${settings.encrypted ? `#k=${newRoomKey()}` : ""}`;
     for (const participant of participants) {
       const port = participant.linked ? await link.portFor("tcp", "127.0.0.1", server.port) : server.port;
       await join(participant, `http://localhost:${port}${path}`);
@@ -40,7 +42,7 @@ async function enlarge(page: Page, name: string): Promise<void> {
 }
 
 /** Clicks by script, because controls fade when idle. */
-async function click(page: Page, selector: string): Promise<void> {
+export async function click(page: Page, selector: string): Promise<void> {
   await page.waitForSelector(`${selector}:not(:disabled)`);
   await page.$eval(selector, (element) => (element as HTMLElement).click());
 }

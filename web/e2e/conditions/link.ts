@@ -108,7 +108,8 @@ export class Link {
         socket.on("error", () => undefined); // `#pipe` passes it on as the end of the stream
         this.#closers.push(() => socket.destroy());
       }
-      void this.#pipe(near, far, this.#up);
+      // The relay has accepted at once, where TCP's handshake takes a round trip.
+      void this.#roundTrip().then(() => this.#pipe(near, far, this.#up));
       void this.#pipe(far, near, this.#down);
     });
     this.#closers.push(() => listener.close());
@@ -116,6 +117,11 @@ export class Link {
     listener.listen(0, host);
     await listening;
     return (listener.address() as AddressInfo).port;
+  }
+
+  async #roundTrip(): Promise<void> {
+    for (const direction of [this.#up, this.#down])
+      await new Promise<void>((arrived) => direction.send(0, arrived) || arrived());
   }
 
   async #pipe(from: Socket, to: Socket, direction: Direction): Promise<void> {
