@@ -25,7 +25,7 @@ const (
 	longQueue = 60 * time.Millisecond
 	// A queue this long is drained even if it has stopped growing, since the buffer may be full.
 	fullQueue = 100 * time.Millisecond
-	// If the sender has left room for twice the queue and drainMargin, and the queue is still there, cross traffic or a
+	// If the sender has left room for the longest queue, the present one and drainMargin, and the queue is still there, cross traffic or a
 	// new route causes it. Backing off further would only cede the link, so that much delay is ignored.
 	drainMargin = 100 * time.Millisecond
 	foreignFade = 48 // reports over which it follows a shorter queue, which may be only noise
@@ -41,6 +41,7 @@ type aimd struct {
 
 	bottleneck float64       // the acked rate at the last decrease; 0 once the queue is gone
 	drained    time.Duration // by how much sending less than that should have shortened the queue
+	longest    time.Duration // the longest own queue in that time
 	updated    time.Duration
 	foreign    time.Duration // the part of the queuing delay that stays regardless
 
@@ -81,12 +82,12 @@ func (a *aimd) trackDraining(now, queue time.Duration, sent *ackedRate) {
 		a.foreign -= (a.foreign - queue) / foreignFade
 	}
 	if a.bottleneck == 0 || a.own(queue) < minOveruseQueue {
-		a.bottleneck, a.drained = 0, 0
+		a.bottleneck, a.drained, a.longest = 0, 0, 0
 		return
 	}
 	sentBps, _ := sent.rate()
 	a.drained = max(a.drained+time.Duration(float64(elapsed)*(1-sentBps/a.bottleneck)), 0)
-	if a.drained > 2*a.own(queue)+drainMargin {
+	if a.longest = max(a.longest, a.own(queue)); a.drained > a.longest+a.own(queue)+drainMargin {
 		a.foreign = queue
 	}
 }
@@ -109,6 +110,12 @@ func (a *aimd) decrease(now time.Duration, acked, sent *ackedRate) {
 		}
 		return
 	}
+	a.limit(now, ackedBps)
+}
+
+// limit lowers the rate below what a saturated link has delivered.
+func (a *aimd) limit(now time.Duration, ackedBps float64) {
+	a.changed, a.reduced, a.holding, a.bottleneck = now, now, true, ackedBps
 	if ackedBps < a.capacity-a.deviation() {
 		a.capacity = 0
 	}

@@ -15,6 +15,9 @@
 // seconds to separate congestion loss from inherent loss, as on wireless links, where backing off does not help. Jitter
 // is measured and subtracted from the queuing delay (jitter.go).
 //
+// Both take half a second to follow a link that suddenly narrows. Video therefore stops as soon as one report shows
+// that the link has much left to deliver, until that has drained (overload.go).
+//
 // The server is application-limited by what cameras produce, so only probes (short bursts at a higher rate) can show
 // that a higher layer would fit.
 //

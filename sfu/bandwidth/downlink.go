@@ -81,6 +81,8 @@ type VideoBudget struct {
 	Rate  int     // bits per second, including retransmissions and padding
 	Burst int     // for Pacer.SetBurst
 	Loss  float64 // the fraction of packets lost at random, which have to be sent again
+	// StoppedUntil is the time before which no video may be sent, so that the link's queue drains. See Pacer.StopUntil.
+	StoppedUntil time.Duration
 	// Starting is set while the first probes are still raising the estimate.
 	Starting bool
 }
@@ -261,7 +263,7 @@ func (d *Downlink) Video(now time.Duration) VideoBudget {
 	e := d.measure(now, measuredAfterVideo).estimator
 	return VideoBudget{
 		Rate: max(e.Rate(now)-d.audioRate(now), 0), Burst: e.Burst(now),
-		Loss: e.loss.random, Starting: !e.probes.settled,
+		Loss: e.loss.random, StoppedUntil: e.stoppedUntil, Starting: !e.probes.settled,
 	}
 }
 

@@ -45,6 +45,8 @@ type Estimator struct {
 	jitter       jitterMeter
 	carried      float64 // bits per second that the link is known to carry
 	bursts       burstMeter
+	overload     overloadMeter
+	stoppedUntil time.Duration // no video before this time
 	rtt          time.Duration // to the feedback, which includes part of its interval
 	lag          time.Duration // its latest sample
 	pathRTT      time.Duration // follows the lowest samples of rtt
@@ -116,7 +118,7 @@ func (e *Estimator) Feedback(now time.Duration, f *rtcp.TransportLayerCC) error 
 		e.trend.reset()
 		e.acked.reset()
 		e.queue.reset()
-		e.jitter = jitterMeter{}
+		e.jitter, e.overload = jitterMeter{}, overloadMeter{}
 	}
 	if len(e.feedback.reports) == 0 {
 		return nil
@@ -145,7 +147,7 @@ func (e *Estimator) Feedback(now time.Duration, f *rtcp.TransportLayerCC) error 
 		e.rtt, e.lag = e.rtt+(sample-e.rtt)/8, sample
 		e.pathRTT = min(sample, e.pathRTT+(sample-e.pathRTT)/16)
 	}
-	e.adjust(now)
+	e.adjust(now, newest)
 	return nil
 }
 
@@ -180,7 +182,8 @@ func (e *Estimator) applyReport(r report) bool {
 	}
 	p.state = received
 	e.acked.add(r.arrival, int(p.bytes))
-	e.queue.add(p.at, r.arrival)
+	queue := e.aimd.own(e.queue.add(p.at, r.arrival) - e.jitter.value())
+	e.overload.add(p.at, r.arrival, int(p.bytes), queue >= minOveruseQueue && p.probe == 0)
 	e.jitter.add(p.at, r.arrival, int(p.bytes), e.carried)
 	e.bursts.add(p.at, r.arrival, int(p.bytes))
 	if p.probe != 0 {
@@ -191,8 +194,8 @@ func (e *Estimator) applyReport(r report) bool {
 	return true
 }
 
-// adjust updates the estimate from the recorded reports.
-func (e *Estimator) adjust(now time.Duration) {
+// adjust updates the estimate from the recorded reports, of which newest is the last to be received, if any.
+func (e *Estimator) adjust(now time.Duration, newest *sentPacket) {
 	before := e.estimate()
 	e.carried = max(before, e.acked.peak())
 	// Jitter lifts the minimum delay of a few packets above that of many.
@@ -201,12 +204,34 @@ func (e *Estimator) adjust(now time.Duration) {
 		e.bursts.congested(now)
 	}
 	e.aimd.update(now, e.trend.state, e.standing, e.rtt, &e.acked, &e.sent)
+	if newest != nil {
+		e.drain(now, newest)
+	}
 	e.loss.update(before, e.aimd.own(e.standing) >= minOveruseQueue, e.jitter.value())
 	e.aimd.rate = min(max(e.aimd.rate, float64(e.cfg.Min)), float64(e.cfg.Max))
 	if after := e.estimate(); after < before {
 		e.probes.congested(now, after)
 	}
 	e.applyProbeResult(now)
+}
+
+// drain stops video while an overloaded link needs long to deliver what was sent after newest. That is the queue as it
+// is now, whereas the reported delay is that of packets sent before most of it built up.
+func (e *Estimator) drain(now time.Duration, newest *sentPacket) {
+	rate, overloaded := e.overload.sample()
+	stopped := now < e.stoppedUntil
+	if rate == 0 || !overloaded && !stopped {
+		return
+	}
+	inFlight := time.Duration(float64(e.history.bytesAfter(newest.number)) * 8 / rate * float64(time.Second))
+	queue := e.aimd.own(inFlight - e.pathRTT - e.jitter.value())
+	if queue < stopQueue && !stopped {
+		return
+	}
+	e.stoppedUntil = now + min(queue, maxStop)
+	if overloaded {
+		e.aimd.limit(now, rate)
+	}
 }
 
 // applyProbeResult raises the estimate if a finished probe measured a higher rate.
@@ -270,6 +295,9 @@ func (e *Estimator) RTT() time.Duration { return e.pathRTT }
 // requested, even if all is paused: only probes can then detect recovery.
 func (e *Estimator) Probe(now time.Duration, wanted, floor int) (p Probe, ok bool) {
 	e.applyProbeResult(now)
+	if now < e.stoppedUntil {
+		return Probe{}, false
+	}
 	if rate, suspect := e.loss.suspicion(); suspect {
 		return e.probes.testLoss(now, rate)
 	}

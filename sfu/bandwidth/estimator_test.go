@@ -3,6 +3,7 @@ package bandwidth
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"time"
 
@@ -183,4 +184,56 @@ func TestVideoPausesForAudio(t *testing.T) {
 		d.run(100 * time.Millisecond)
 	}
 	assert.True(t, s.shown[0] >= 2 && d.now-start <= 15*time.Second, "layer %d after %v", s.shown[0], d.now-start)
+}
+
+// A browser's jitter buffer ignores a delay that lasts about a second, and remembers a longer one for half a minute
+// (libwebrtc's delay_manager.h: the 95th percentile of 500 ms intervals).
+func TestQueueOfANarrowedLinkDrainsAtOnce(t *testing.T) {
+	for _, c := range []struct {
+		from, to      float64
+		longest, late time.Duration
+	}{
+		{6_000_000, 1_500_000, 650 * time.Millisecond, 1000 * time.Millisecond},
+		{2_500_000, 1_500_000, 250 * time.Millisecond, 500 * time.Millisecond},
+		{1_700_000, 300_000, 1200 * time.Millisecond, 3500 * time.Millisecond}, // voices take almost half of the link
+	} {
+		t.Run(fmt.Sprintf("%.0f to %.0f kbit/s", c.from/1000, c.to/1000), func(t *testing.T) {
+			for seed := range uint64(seeds) {
+				l := newLink(50_000_000, 0)
+				l.queue = 2 * time.Second
+				d := newDownlink(t, seed, l, newElastic(seed, c.from))
+				d.voices, d.feedbackEvery = 3, 50*time.Millisecond
+				d.run(time.Duration(15_000+13*seed) * tick)
+				l.rate = c.to
+				d.forget()
+				d.run(10 * time.Second)
+				late := slices.DeleteFunc(
+					slices.Clone(d.voiceWaits),
+					func(w time.Duration) bool { return w < 150*time.Millisecond },
+				)
+				assert.Equal(
+					t,
+					d.voices*int(10*time.Second/voiceEvery),
+					d.voiceSent,
+					"seed %d: speakers are limited",
+					seed,
+				)
+				assert.LessOrEqual(t, slices.Max(d.voiceWaits), c.longest, "seed %d: the longest queue", seed)
+				assert.LessOrEqual(
+					t,
+					time.Duration(len(late)/d.voices)*voiceEvery,
+					c.late,
+					"seed %d: audio is late",
+					seed,
+				)
+				assert.Greater(
+					t,
+					float64(d.arrived)*8/10,
+					0.6*(c.to-3*voiceRate),
+					"seed %d: video bits per second",
+					seed,
+				)
+			}
+		})
+	}
 }

@@ -61,3 +61,11 @@ func (h *history) find(number uint16) *sentPacket {
 	}
 	return nil
 }
+
+// bytesAfter returns the size of the packets that were sent after the one with that number.
+func (h *history) bytesAfter(number uint16) (bytes int) {
+	for p := h.find(number + 1); p != nil; p = h.find(p.number + 1) {
+		bytes += int(p.bytes)
+	}
+	return bytes
+}

@@ -234,6 +234,7 @@ func (d *downlink) control() {
 	rate := budget.Rate
 	d.pacer.SetRate(rate)
 	d.pacer.SetBurst(budget.Burst)
+	d.pacer.StopUntil(budget.StoppedUntil)
 	for _, bytes := range d.pictures.frames(d.now, rate) {
 		if d.pacer.Backlog(Live) < time.Second {
 			d.pacer.Push(Live, bytes, bytes)

@@ -80,6 +80,9 @@ func (p *Pacer[T]) SetRate(rate int) { p.rate = float64(max(rate, minPaceRate)) 
 // 40 ms of the pacing rate regardless, and the average rate is unchanged.
 func (p *Pacer[T]) SetBurst(bytes int) { p.burst = bytes }
 
+// StopUntil sends nothing before that time, normally VideoBudget.StoppedUntil.
+func (p *Pacer[T]) StopUntil(at time.Duration) { p.nextSendAt = max(p.nextSendAt, at) }
+
 // Push queues a packet. It returns false if the lane holds 4,096. The caller keeps the Backlog short by leaving out
 // whole frames.
 func (p *Pacer[T]) Push(lane Lane, item T, bytes int) bool {

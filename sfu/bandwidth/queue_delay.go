@@ -19,7 +19,8 @@ type queueDelay struct {
 
 func (q *queueDelay) reset() { *q = queueDelay{} }
 
-func (q *queueDelay) add(sent, arrived time.Duration) {
+// add adds a packet, and returns its queuing delay.
+func (q *queueDelay) add(sent, arrived time.Duration) time.Duration {
 	delay := arrived - sent // includes the clock offset; only differences are meaningful
 	switch {
 	case !q.started:
@@ -31,6 +32,7 @@ func (q *queueDelay) add(sent, arrived time.Duration) {
 	if !q.hasSample || delay < q.current {
 		q.current, q.hasSample = delay, true
 	}
+	return delay - min(q.base, q.last)
 }
 
 // standing ends a report and returns the standing queue delay.

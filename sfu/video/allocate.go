@@ -204,6 +204,7 @@ func (s *Subscriber) BudgetChanged(now time.Duration) {
 	}
 	budget := s.budget(now)
 	s.pacer.SetBurst(budget.Burst)
+	s.pacer.StopUntil(budget.StoppedUntil)
 	// Audio's share varies by a little all the time.
 	if budget.Rate < s.rate-s.rate/16 {
 		s.allocate(now) // downgrade immediately
