@@ -20,7 +20,8 @@ export interface Part {
   /** The app's settings, by name. */
   preferences?: Record<string, unknown>;
   camera?: Camera;
-  screen?: boolean;
+  /** Pages of text, or a scene like a camera's that is shared as Smooth motion. */
+  screen?: true | Camera;
   /** Whether they display video at full size. Other windows are small, to save CPU. */
   watches?: boolean;
 }
@@ -76,7 +77,7 @@ export class Call {
     for (const [name, value] of Object.entries(preferences))
       scripts.push(`localStorage["hubbub.preference.${name}"] = ${JSON.stringify(JSON.stringify(value))};`);
     if (camera) scripts.push(cameraScript(camera));
-    if (screen) scripts.push(screenScript());
+    if (screen) scripts.push(screenScript(screen));
     if (linked) {
       await page.exposeFunction("portAcrossLink", (protocol: Protocol, port: number) =>
         this.link.portFor(protocol, settings.mediaIP, port),

@@ -16,6 +16,8 @@ import { type Camera, PAGE_TIME } from "./sources.ts";
 /** Two cores can encode three layers and decode one at this frame rate. */
 const CAMERA: Camera = { framesPerSecond: 10, noise: 0.04 };
 const NOISY_CAMERA: Camera = { framesPerSecond: 5, noise: 0.25 };
+/** Noisy enough to use all of a layer's bitrate. */
+const MOVING_SCREEN: Camera = { framesPerSecond: 10, noise: 0.1 };
 
 /** Seconds for bandwidth estimates to rise on the clean link, and to adapt to a change. */
 const RAMP_UP = 8;
@@ -34,6 +36,25 @@ const { fixed, percent } = figures;
 compare("screen-clean", "screen, clean link", screen({}));
 compare("screen-1000", "screen at 1 Mbit/s", screen({ down: { rate: 1_000_000 } }));
 compare("screen-300", "screen at 300 kbit/s", screen({ down: { rate: 300_000 } }));
+compare("motion-3000", "moving screen at 3 Mbit/s", motion({ down: { rate: 3_000_000 } }));
+compare("motion-1000", "moving screen at 1 Mbit/s", motion({ down: { rate: 1_000_000 } }));
+compare("motion-300", "moving screen at 300 kbit/s", motion({ down: { rate: 300_000 } }));
+
+compare("motion-drop", "voice beside a moving screen, after a drop to 1.5 Mbit/s with a 1 s queue", async (call) => {
+  const { viewer } = await startMotion(call);
+  const [before] = await observe([viewer], RAMP_UP);
+  call.link.shape({ down: { rate: 1_500_000, queue: 1_000 } });
+  const [first] = await observe([viewer], settings.seconds / 2);
+  const [second] = await observe([viewer], settings.seconds / 2);
+  return [
+    `before: ${figures.picture(before)}`,
+    ...[first, second].map(
+      (seen) =>
+        `${figures.jitterBuffer(seen)}, ${percent(figures.concealedShare(seen))} concealed (${figures.picture(seen)})`,
+    ),
+    `${call.link.downlink.dropped} packets dropped`,
+  ];
+});
 
 compare("voices-burst", "three voices on 240 kbit/s, 10 s after 3 s of 20 % loss", async (call) => {
   const voice = { voice: "tone" } as const;
@@ -154,6 +175,31 @@ function screen(shape: Shape): Measure {
       ...(viewers.includes(talker) ? [`second viewer: ${await pages(talker)} (${figures.picture(second)})`] : []),
     ];
   };
+}
+
+function motion(shape: Shape): Measure {
+  return async (call) => {
+    const { viewer, presenter } = await startMotion(call);
+    call.link.shape(shape);
+    await sleep(2 * SETTLE);
+    const [seen, sent] = await observe([viewer, presenter], settings.seconds);
+    return [
+      `${figures.picture(seen)}, ${figures.freezes(seen)}`,
+      `voice: ${figures.jitterBuffer(seen)}`,
+      `presenter: ${figures.keyframes(sent)}, ${figures.sent(sent)}`,
+    ];
+  };
+}
+
+async function startMotion(call: Call) {
+  const pages = await call.start({
+    viewer: { role: "viewer", linked: true, watches: true },
+    presenter: { role: "sender", voice: "tone", screen: MOVING_SCREEN },
+  });
+  await receives(pages.viewer, "video in");
+  await reachesFullSize(pages.viewer);
+  await sleep(RAMP_UP);
+  return pages;
 }
 
 function camera(linked: "viewer" | "sender", shape: Shape, source = CAMERA): Measure {

@@ -45,7 +45,7 @@ async function describe({ voice, camera, screen, watches }: Part, offer: string 
   if (voice) connection.addTrack(devices.getAudioTracks()[0]!, devices);
   else if (!offer) connection.addTransceiver("audio", { direction: "recvonly" });
   const [track] = video.getVideoTracks();
-  if (track) track.contentHint = screen ? "detail" : "motion";
+  if (track) track.contentHint ||= screen ? "detail" : "motion";
   const sender = track && connection.addTrack(track, video);
   if (!track && !offer) connection.addTransceiver("video", { direction: "recvonly" });
 
@@ -53,7 +53,8 @@ async function describe({ voice, camera, screen, watches }: Part, offer: string 
   if (sender) {
     // The limits of the app's largest layers (`web/client/src/media/encodings.ts`).
     const parameters = sender.getParameters();
-    for (const encoding of parameters.encodings) encoding.maxBitrate = screen ? 2_500_000 : 1_700_000;
+    const limit = screen === true ? 2_500_000 : screen ? 6_000_000 : 1_700_000;
+    for (const encoding of parameters.encodings) encoding.maxBitrate = limit;
     await sender.setParameters(parameters);
   }
   while (connection.iceGatheringState !== "complete") await new Promise((resolve) => setTimeout(resolve, 20));

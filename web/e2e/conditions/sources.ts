@@ -24,13 +24,14 @@ export function cameraScript(camera: Camera): string {
   return `(${installCamera.toString()})(${JSON.stringify(camera)});`;
 }
 
-/** Init script that replaces the screen with 720p pages of dense text and a moving pointer, at 5 fps. */
-export function screenScript(): string {
+/** Init script that replaces the screen with a camera's scene, or 720p pages of dense text and a pointer at 5 fps. */
+export function screenScript(scene: true | Camera): string {
+  if (scene !== true) return `(${installCamera.toString()})(${JSON.stringify(scene)}, true);`;
   return `(${installScreen.toString()})(${PAGE_TIME}, ${PAGE_BITS});`;
 }
 
 /** Serialized into the page, so it must not reference outer scope. */
-function installCamera({ framesPerSecond, noise }: Camera): void {
+function installCamera({ framesPerSecond, noise }: Camera, asScreen = false): void {
   const [WIDTH, HEIGHT, MARGIN] = [1280, 720, 256];
   let seed = 1;
   const random = () => (seed = (seed * 48_271) % 0x7fffffff) / 0x7fffffff;
@@ -66,6 +67,12 @@ function installCamera({ framesPerSecond, noise }: Camera): void {
     return frame.canvas.captureStream().getVideoTracks();
   }
 
+  if (asScreen) {
+    // The client chooses a screen's encoding by the hint that its track has.
+    const moving = (track: MediaStreamTrack) => Object.assign(track, { contentHint: "motion" });
+    navigator.mediaDevices.getDisplayMedia = () => Promise.resolve(new MediaStream(film().map(moving)));
+    return;
+  }
   const open = navigator.mediaDevices.getUserMedia.bind(navigator.mediaDevices);
   navigator.mediaDevices.getUserMedia = async ({ audio, video } = {}) =>
     new MediaStream([...(audio ? (await open({ audio })).getTracks() : []), ...(video ? film() : [])]);
