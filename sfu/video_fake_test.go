@@ -90,6 +90,7 @@ type videoPerson struct {
 // testLink simulates a downlink with a drop-tail queue and a client that sends TWCC feedback.
 type testLink struct {
 	rate       int                      // bits/s, 0: no limit
+	lose       func() bool              // random loss, if any
 	carried    int                      // of the packets sent to the client
 	free       time.Duration            // when the queue is empty
 	arriving   map[uint16]time.Duration // by transport-wide number
@@ -111,7 +112,7 @@ func (l *testLink) carry(p *videoPerson, now time.Duration) {
 	l.carried += len(packets)
 	for _, packet := range packets {
 		at := max(now, l.free)
-		if at-now > testLinkQueue {
+		if at-now > testLinkQueue || l.lose != nil && l.lose() {
 			continue
 		}
 		if l.rate > 0 {

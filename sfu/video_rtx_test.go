@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"testing"
 	"time"
@@ -89,6 +90,24 @@ func TestDownlinkLossIsRetransmitted(t *testing.T) {
 	viewer.feedback(nack)
 	r.wait(50 * time.Millisecond)
 	assert.Equal(t, resent+2, r.sfu.workers[0].Counters.Video.RtxOut.Load())
+}
+
+// A browser would repeat its NACK too late for the frame.
+func TestRetransmissionsAreRepeatedOnALossyLink(t *testing.T) {
+	for loss, copies := range map[float64]int{0: 1, 0.05: 2, 0.15: 3} {
+		t.Run(fmt.Sprint(loss), func(t *testing.T) {
+			r, _, viewer, camera := newScene(t, 3, 900)
+			rnd := rand.New(rand.NewPCG(1, 2))
+			viewer.downlink.lose = func() bool { return rnd.Float64() < loss }
+			camera.play(20 * fps)
+			seen := viewer.videoPackets(0)
+			lost, slot := seen[len(seen)-1], viewer.peer.plan.VideoSlots[0]
+			viewer.feedback(
+				&rtcp.TransportLayerNack{MediaSSRC: slot.SSRC, Nacks: []rtcp.NackPair{{PacketID: lost.SequenceNumber}}})
+			r.wait(50 * time.Millisecond)
+			assert.Len(t, ofStream(viewer.transport.packetsFrom(viewer.taken), slot.RTXSSRC), copies)
+		})
+	}
 }
 
 // A client without RTX gets a plain resend.

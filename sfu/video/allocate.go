@@ -55,6 +55,7 @@ func (s *Subscriber) allocate(now time.Duration) {
 	usable := int(float64(s.rate) * (1 - budget.Loss))
 	screensWant := s.collectDemands(now, usable, budget.Starting)
 	allocation := s.allocator.Allocate(now, usable, s.demands)
+	s.spareCopies = spareCopies(budget.Loss, s.rate, allocation.Used)
 	changed := false
 	for i, choice := range allocation.Choices {
 		t := s.slots[choice.Slot]

@@ -11,6 +11,6 @@
 // notified of the layers in use, so that they encode no others (demand.go).
 //
 // Equal-sized packets of a frame are sent with UDP GSO (see sfu/port), at a third of the cost. NACKed packets are
-// retransmitted from the slot's history (RTX). Each subscriber has a quota of keyframes (keyframes.go). Sender reports
-// keep audio and video in sync regardless of the publishers' clocks.
+// retransmitted from the slot's history (RTX), in several copies on a lossy link. Each subscriber has a quota of
+// keyframes (keyframes.go). Sender reports keep audio and video in sync regardless of the publishers' clocks.
 package video

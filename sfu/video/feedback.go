@@ -7,8 +7,13 @@ import (
 	"github.com/pion/rtcp"
 )
 
-// maxNACKs limits the retransmissions per NACK. Browsers request a few dozen at a time.
-const maxNACKs = 256
+const (
+	// maxNACKs limits the packets per NACK. Browsers request a few dozen at a time.
+	maxNACKs = 256
+	// A retransmission gets up to maxSpareCopies more, until the chance of losing all is residualLoss.
+	maxSpareCopies = 2
+	residualLoss   = 0.01
+)
 
 // ReceiveFeedback handles NACK, PLI and FIR, ignoring unknown SSRCs. RTCP goroutine only.
 func (s *Subscriber) ReceiveFeedback(now time.Duration, packet rtcp.Packet) {
@@ -44,7 +49,7 @@ func (s *Subscriber) handlePLI(now time.Duration, lost func(ssrc uint32) bool) {
 	}
 }
 
-// handleNACK queues retransmissions, at most one per packet and RTT.
+// handleNACK queues retransmissions, at most once per packet and RTT.
 func (s *Subscriber) handleNACK(now time.Duration, f *rtcp.TransportLayerNack) {
 	var slot *slot
 	for _, t := range s.slots {
@@ -64,12 +69,7 @@ func (s *Subscriber) handleNACK(now time.Duration, f *rtcp.TransportLayerNack) {
 			requested++
 			out, kept, ok := slot.history.Get(now, number, rtt)
 			if ok && !slot.keyframe.isObsolete(now, number) {
-				packet := kept.Packet
-				packet.Retain()
-				v := queuedPacket{slot: slot, out: out, packet: packet, rtx: true}
-				if !s.pacer.PushRTX(v, packet.Length+packetOverhead) {
-					packet.Release()
-				}
+				s.resend(queuedPacket{slot: slot, out: out, packet: kept.Packet, rtx: true})
 			}
 			return requested < maxNACKs
 		})
@@ -79,4 +79,30 @@ func (s *Subscriber) handleNACK(now time.Duration, f *rtcp.TransportLayerNack) {
 	}
 	s.client.schedule()
 	s.client.dispatch(s.pacer.Wait(now))
+}
+
+// resend queues a retransmission and its spare copies, as far as the pacer takes them.
+func (s *Subscriber) resend(v queuedPacket) {
+	copies := 1
+	if v.slot.plan.RTXSSRC != 0 { // otherwise SRTP drops a copy as a replay, and it is reported as lost
+		copies += s.spareCopies
+	}
+	for range copies {
+		if s.pacer.PushRTX(v, v.packet.Length+packetOverhead) {
+			v.packet.Retain()
+		}
+	}
+}
+
+// spareCopies returns how many more copies of a retransmission to send, given the random loss, the budget and the rate of
+// the video. A lost retransmission stalls the picture: a browser that does not know the RTT repeats its NACK only after
+// 100 ms (kDefaultRtt in libwebrtc's nack_requester.cc). Copies use only bandwidth that the layers have left.
+func spareCopies(loss float64, budget, used int) (spare int) {
+	for lost := loss; lost > residualLoss && spare < maxSpareCopies; lost *= loss {
+		if float64(used)*(1+float64(spare+2)*loss) > float64(budget) {
+			break
+		}
+		spare++
+	}
+	return spare
 }

@@ -46,6 +46,7 @@ type Subscriber struct {
 	allocator     *bandwidth.Allocator
 	allocated     time.Duration // time of the last allocation
 	rate          int           // bits/s that may be sent, 0 while no slot has a track
+	spareCopies   int           // of each retransmission
 
 	// Scratch space.
 	chosen  []choice
