@@ -96,15 +96,24 @@ describe("the screen's m-line", () => {
 
   it.each([
     [1920, 1080, "detail", [2, 1.2, 1]],
-    [1920, 1080, "motion", [4, 2, 1]],
+    [1920, 1080, "motion", [3, 1.5, 1]],
     [640, 480, "detail", [1, 1]],
-    [640, 480, "motion", [2, 1]],
+    [640, 480, "motion", [Math.sqrt(4 / 3), 1]],
     [320, 240, "detail", [1]],
   ])("scales %d×%d with the hint %s by %o, and ends with the best layer", async (width, height, hint, scales) => {
     const active = (await tuned(width, height, hint)).encodings.filter(({ active }) => active);
     expect(active.map(({ scaleResolutionDownBy }) => scaleResolutionDownBy)).toEqual(scales);
     expect(active.at(-1)?.maxBitrate).toBe(hint === "motion" ? 6_000_000 : 2_500_000);
     expect(active.at(-1)).not.toHaveProperty("maxFramerate");
+  });
+
+  it.each([720, 1080])("offers %ip motion as 720p at a bitrate that a 3 Mbit/s link carries", async (height) => {
+    const { encodings } = await tuned((height * 16) / 9, height, "motion");
+    expect(encodings.map((layer) => [height / layer.scaleResolutionDownBy!, layer.maxBitrate])).toEqual([
+      [360, 500_000],
+      [720, 1_800_000],
+      [height, 6_000_000],
+    ]);
   });
 
   it("has only the best layer in a Firefox that cannot simulcast screens", async () => {

@@ -27,8 +27,8 @@ const THREE_LAYERS = 960;
 
 type Layer = Pick<Encoding, "active" | "scaleResolutionDownBy" | "maxBitrate" | "maxFramerate">;
 
-/** `maxPixels` raises the scale for larger screens. */
-type ScreenLayer = Layer & { maxPixels?: number };
+/** `maxPixels` scales larger screens down. */
+type ScreenLayer = Pick<Layer, "maxBitrate" | "maxFramerate"> & { maxPixels?: number };
 
 /**
  * A screen's layers for text, which differ in frame rate and bitrate more than in size. A new page of dense text costs
@@ -41,10 +41,13 @@ const TEXT_LAYERS: readonly ScreenLayer[] = [
   { maxBitrate: 2_500_000 },
 ];
 
-/** A screen's layers for motion, up to 1080p at 60 fps. */
+/**
+ * A screen's layers for motion, up to 1080p at 60 fps. The server can also send each at half its frame rate, for about
+ * 60 % of the bitrate, so no step is much more than a factor of two.
+ */
 const MOTION_LAYERS: readonly ScreenLayer[] = [
-  { scaleResolutionDownBy: 4, maxBitrate: 160_000, maxFramerate: 15 },
-  { scaleResolutionDownBy: 2, maxBitrate: 700_000, maxFramerate: 30 },
+  { maxPixels: 640 * 360, maxBitrate: 500_000, maxFramerate: 30 },
+  { maxPixels: 1280 * 720, maxBitrate: 1_800_000, maxFramerate: 30 },
   { maxBitrate: 6_000_000 },
 ];
 
@@ -133,11 +136,8 @@ export function deactivate(sender: RTCRtpSender): Promise<void> {
 function screenLayout(layers: readonly ScreenLayer[], pixels: number, count: number): Layer[] {
   const used = Math.min(count, pixels >= THREE_SCREEN_LAYERS ? 3 : pixels >= TWO_SCREEN_LAYERS ? 2 : 1);
   return Array.from({ length: count }, (_, i) => {
-    const { maxPixels, scaleResolutionDownBy = 1, ...layer } = layers.at(i < used - 1 ? i : -1) ?? {};
-    const scale =
-      maxPixels && Number.isFinite(pixels)
-        ? Math.sqrt(pixels / maxPixels)
-        : Math.min(scaleResolutionDownBy, 2 ** (used - 1 - i));
+    const { maxPixels, ...layer } = layers.at(i < used - 1 ? i : -1) ?? {};
+    const scale = maxPixels && Number.isFinite(pixels) ? Math.sqrt(pixels / maxPixels) : 1;
     return { ...layer, scaleResolutionDownBy: Math.max(1, scale), active: i < used };
   });
 }
