@@ -188,6 +188,10 @@ func TestCameraIsFittedToItsOnlyViewer(t *testing.T) {
 	assert.Less(t, bitrate(), 380_000)
 	assert.Equal(t, 0, viewer.layer(camera))
 
+	viewer.downlink.rate = 240_000 // what a voice leaves of 300 kbit/s
+	play(15)
+	assert.Contains(t, []int{170_000, 200_000}, bitrate(), "the web client sends 270p from 170 kbit/s")
+
 	viewer.downlink.rate = 90_000
 	play(30)
 	assert.Positive(t, bitrate())

@@ -9,6 +9,7 @@ const (
 	backoff       = 0.85 // times the acked rate, on overuse
 	growth        = 1.08 // per second, when far from the link capacity
 	maxAckedRatio = 1.2  // times the acked rate; caps the increase
+	maxBusyRatio  = 1.25 // times the acked rate; a link that delivers in bunches seems faster than it is
 	ackedMargin   = 10_000
 	capacityAlpha = 0.05 // EWMA weight of a new capacity sample
 	packetBits    = 1200 * 8
@@ -44,6 +45,9 @@ type aimd struct {
 	longest    time.Duration // the longest own queue in that time
 	updated    time.Duration
 	foreign    time.Duration // the part of the queuing delay that stays regardless
+
+	busyRate float64 // the last sample of the overloadMeter
+	busyAt   time.Duration
 
 	// Link capacity estimate, from the acked rate at overuse: mean (0 if unknown) and normalized variance.
 	capacity, variance float64
@@ -109,6 +113,10 @@ func (a *aimd) decrease(now time.Duration, acked, sent *ackedRate) {
 			a.rate, a.idleReduced = max(idleBackoff*a.rate, min(a.rate, backoff*ackedBps)), now
 		}
 		return
+	}
+	if now-a.busyAt < ackedWindow*ackedBucket {
+		// The acked rate includes the idle time before a keyframe.
+		ackedBps = min(max(ackedBps, a.busyRate), maxBusyRatio*ackedBps)
 	}
 	a.limit(now, ackedBps)
 }

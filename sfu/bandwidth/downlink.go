@@ -179,8 +179,11 @@ func (d *Downlink) Feedback(now time.Duration, f *rtcp.TransportLayerCC) error {
 		m.lag = e.lag
 	}
 	if packets := e.reported - m.reported; e.audioAcked && packets >= samplePackets && now-m.began >= sampleSpan {
-		lag := m.lag
-		s := m.endSample(now, packets, e.lost-m.lost, e.standing)
+		lag, queue := m.lag, e.standing
+		if e.stoppedUntil > m.began {
+			queue = max(queue, longQueue) // it may have drained, but the loss is still that of congestion
+		}
+		s := m.endSample(now, packets, e.lost-m.lost, queue)
 		s.lag = e.lag
 		if now-m.since < 2*baseWindow && d.minRTT > 0 && s.loss() >= audioLoss {
 			// A queue that was full before the measurement began is part of the estimator's baseline.

@@ -205,3 +205,22 @@ func TestCongestionIsFoundBeneathJitter(t *testing.T) {
 		assert.Greater(t, d.arrived*8/40, 400_000, "seed %d: video bits per second", seed)
 	}
 }
+
+// Random loss lowers the video's budget and adds redundancy to the audio, both for many seconds.
+func TestOverflowOfANarrowedLinkIsNotRandomLoss(t *testing.T) {
+	for seed := range uint64(2 * seeds) {
+		l := newLink(50_000_000, 0)
+		d := newDownlink(t, seed, l, newSimulcast(seed, 1))
+		d.feedbackEvery /= time.Duration(1 + seed%2)
+		d.run(time.Duration(15_000+130*seed) * tick)
+		l.rate = 300_000
+		loss := 0.0
+		withRED := d.share(10*time.Second, func(p AudioPlan) bool {
+			loss = max(loss, d.budget.Video(d.now).Loss)
+			return redundant(p)
+		})
+		assert.Zero(t, withRED, "seed %d", seed)
+		assert.Less(t, loss, 0.02, "seed %d", seed)
+		assert.Greater(t, d.rate(), 190_000, "seed %d", seed)
+	}
+}

@@ -46,6 +46,7 @@ type Estimator struct {
 	carried      float64 // bits per second that the link is known to carry
 	bursts       burstMeter
 	overload     overloadMeter
+	overloadedAt time.Duration // packets sent before this time met an overloaded link
 	stoppedUntil time.Duration // no video before this time
 	rtt          time.Duration // to the feedback, which includes part of its interval
 	lag          time.Duration // its latest sample
@@ -162,7 +163,7 @@ func (e *Estimator) applyReport(r report) bool {
 		e.probes.report(r)
 	case p.state == lost:
 		e.lost--
-		if !p.audio {
+		if !p.audio && p.at >= e.overloadedAt {
 			e.loss.undoLoss(p.at)
 		}
 	default:
@@ -172,7 +173,7 @@ func (e *Estimator) applyReport(r report) bool {
 		}
 		if p.audio {
 			e.loss.carry(int(p.bytes))
-		} else {
+		} else if p.at >= e.overloadedAt {
 			e.loss.report(p.at, int(p.bytes), !r.arrived)
 		}
 	}
@@ -203,9 +204,13 @@ func (e *Estimator) adjust(now time.Duration, newest *sentPacket) {
 	if e.standing >= minOveruseQueue {
 		e.bursts.congested(now)
 	}
+	rate, overloaded := e.overload.sample()
+	if rate > 0 {
+		e.aimd.busyRate, e.aimd.busyAt = rate, now
+	}
 	e.aimd.update(now, e.trend.state, e.standing, e.rtt, &e.acked, &e.sent)
-	if newest != nil {
-		e.drain(now, newest)
+	if newest != nil && rate > 0 {
+		e.drain(now, newest, rate, overloaded)
 	}
 	e.loss.update(before, e.aimd.own(e.standing) >= minOveruseQueue, e.jitter.value())
 	e.aimd.rate = min(max(e.aimd.rate, float64(e.cfg.Min)), float64(e.cfg.Max))
@@ -215,12 +220,11 @@ func (e *Estimator) adjust(now time.Duration, newest *sentPacket) {
 	e.applyProbeResult(now)
 }
 
-// drain stops video while an overloaded link needs long to deliver what was sent after newest. That is the queue as it
-// is now, whereas the reported delay is that of packets sent before most of it built up.
-func (e *Estimator) drain(now time.Duration, newest *sentPacket) {
-	rate, overloaded := e.overload.sample()
+// drain stops video while an overloaded link of that rate needs long to deliver what was sent after newest. That is the
+// queue as it is now, whereas the reported delay is that of packets sent before most of it built up.
+func (e *Estimator) drain(now time.Duration, newest *sentPacket, rate float64, overloaded bool) {
 	stopped := now < e.stoppedUntil
-	if rate == 0 || !overloaded && !stopped {
+	if !overloaded && !stopped {
 		return
 	}
 	inFlight := time.Duration(float64(e.history.bytesAfter(newest.number)) * 8 / rate * float64(time.Second))
@@ -231,6 +235,8 @@ func (e *Estimator) drain(now time.Duration, newest *sentPacket) {
 	e.stoppedUntil = now + min(queue, maxStop)
 	if overloaded {
 		e.aimd.limit(now, rate)
+		e.loss.forget()
+		e.overloadedAt = now
 	}
 }
 

@@ -237,3 +237,31 @@ func TestQueueOfANarrowedLinkDrainsAtOnce(t *testing.T) {
 		})
 	}
 }
+
+// fittedCamera sends 180 kbit/s at 15 frames a second, with a keyframe every 20 s.
+type fittedCamera struct{ rnd *rand.Rand }
+
+func (fittedCamera) wanted() int { return 2_000_000 }
+
+func (c fittedCamera) frames(now time.Duration, _ int) []int {
+	const every = 2 * frameEvery
+	if now%every != 0 {
+		return nil
+	}
+	size := 180_000 / 8 * every.Seconds() * (0.7 + 0.6*c.rnd.Float64())
+	if now%(20*time.Second) < every {
+		return packets(int(5 * size))
+	}
+	return packets(int(size * [...]float64{1.6, 0.8, 0.8, 0.8}[now/every%4])) // by temporal layer
+}
+
+// A camera that is fitted to a lower estimate changes its size, which takes another keyframe.
+func TestKeyframeLeavesTheEstimateNearTheCapacity(t *testing.T) {
+	for seed := range uint64(seeds) {
+		d := newDownlink(t, seed, newLink(300_000, 0), fittedCamera{rand.New(rand.NewPCG(seed, 1))})
+		d.run(5 * time.Second)
+		d.forget()
+		d.run(time.Minute)
+		assert.Greater(t, slices.Min(d.estimates), 0.95*(backoff*300_000-voiceRate), "seed %d", seed)
+	}
+}

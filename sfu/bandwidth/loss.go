@@ -173,6 +173,13 @@ func (l *lossController) update(rate float64, queued bool, jitter time.Duration)
 	}
 }
 
+// forget discards the recent observations, whose loss an overflowing queue has explained. Once that has drained, the loss
+// would pass for random.
+func (l *lossController) forget() {
+	clear(l.window[:])
+	l.open, l.packets, l.losses, l.bytes, l.pending, l.suspected = false, 0, 0, 0, 0, 0
+}
+
 // suspicion returns the send rate at which loss awaits a test, if any does.
 func (l *lossController) suspicion() (rate float64, ok bool) { return l.suspectRate, l.suspected > 0 }
 

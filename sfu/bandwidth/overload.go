@@ -14,8 +14,8 @@ const (
 	maxStop = 400 * time.Millisecond
 )
 
-// overloadMeter measures the rate of a link that has suddenly become much slower than the sender. It needs a single
-// report, whereas the trendline and the acked rate take half a second, in which such a link queues seconds of video.
+// overloadMeter measures a link's rate while it has a queue. It needs a single report, whereas the trendline and the acked
+// rate take half a second, in which a link that has suddenly narrowed queues seconds of video.
 type overloadMeter struct {
 	first, last struct{ sent, arrived time.Duration }
 	packets     int

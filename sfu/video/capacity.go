@@ -18,7 +18,7 @@ const (
 
 // capacitySteps are the bitrates that a worst layer is fitted to. They end below that of a usual second layer.
 var capacitySteps = [...]int{
-	30_000, 40_000, 55_000, 70_000, 90_000, 115_000, usualLowestRate, 200_000, 250_000, 310_000, 380_000,
+	30_000, 40_000, 55_000, 70_000, 90_000, 115_000, usualLowestRate, 170_000, 200_000, 250_000, 310_000, 380_000,
 }
 
 // capacity is the bitrate that a viewer on a slow link can receive of a camera. Simulcast layers are a factor of three

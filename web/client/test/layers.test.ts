@@ -109,6 +109,7 @@ it("starts a new connection with all layers", async () => {
 
 it.each([
   [45_000, { maxBitrate: 45_000, scaleResolutionDownBy: 4, maxFramerate: 10 }],
+  [170_000, { maxBitrate: 170_000, scaleResolutionDownBy: 4 / 1.5 }],
   [270_000, { maxBitrate: 270_000, scaleResolutionDownBy: 4 / 1.5 }],
 ])("fits the smallest layer to %i bit/s for its only viewer, and restores it", async (bitrate, fitted) => {
   await sending();

@@ -16,7 +16,7 @@ const LAYERS = [
 ] as const;
 
 /** The smallest layer grows when its only viewer has more bits per second than it needs, and slows when far fewer. */
-const LARGER_FROM = 200_000;
+const LARGER_FROM = 170_000;
 const LARGER_BY = 1.5;
 const SLOWER_BELOW = 70_000;
 const SLOWER_FRAME_RATE = 10;
