@@ -194,6 +194,9 @@ func (s *session) evict(status wire.Status) {
 func (s *session) LeftRoom(name string, reason room.LeaveReason) {
 	s.sessions.journal.Write(s.network, "left", "room", name, "user", s.User.ID, "name", s.identity().User.Name,
 		"reason", reason, "session", s.id)
+	if reason == room.TimedOut { // a client that is connected after all must learn of it, and joins again
+		s.evict(closeElsewhere)
+	}
 }
 
 // Ended implements [live.Client].

@@ -88,7 +88,7 @@ func subordinate(s, older Snapshot) Snapshot {
 	}
 	had := s.Model.Rules
 	rules := room.Rules{Decisions: restrictions(had.Decisions), Mutes: restrictions(had.Mutes)}
-	if had.Locked && !older.Model.Rules.Locked {
+	if had.Locked && !older.Model.Rules.Locked && !usurped {
 		rules.Locked, rules.LockedAt = true, had.LockedAt
 		rules.Inside = slices.Compact(slices.Sorted(slices.Values(slices.Concat(inside, had.Inside))))
 	}

@@ -188,9 +188,13 @@ func (m *merger) demoteSubstitutes(seated []record, a, b map[string]record) {
 	isAutomatic := func(r record) bool {
 		return m.out.Config.Guests && r.Granted == "" && r.Written[fieldMadeHost] < cmp.Or(r.Written[fieldRole], 1)
 	}
+	isOriginal := func(r record) bool { // a host since before the partition
+		return a[r.Participant.User].Participant.Role == room.Host &&
+			b[r.Participant.User].Participant.Role == room.Host
+	}
 	hosts := slices.DeleteFunc(slices.Clone(seated), func(r record) bool { return r.Participant.Role != room.Host })
 	for i, r := range seated {
-		if r.Participant.Role != room.Host || !isAutomatic(r) {
+		if r.Participant.Role != room.Host || !isAutomatic(r) || isOriginal(r) {
 			continue
 		}
 		earlier := true
@@ -200,7 +204,8 @@ func (m *merger) demoteSubstitutes(seated []record, a, b map[string]record) {
 				return x.seated && y.seated && x.Participant.Role == room.Host && y.Participant.Role == room.Host
 			}
 			earlier = earlier && host.Participant.ID != r.Participant.ID
-			if host.Participant.ID != r.Participant.ID && (earlier || !isAutomatic(host)) && !together(a) &&
+			if host.Participant.ID != r.Participant.ID && (earlier || !isAutomatic(host) || isOriginal(host)) &&
+				!together(a) &&
 				!together(b) {
 				seated[i].Participant.Role = room.Speaker
 			}

@@ -122,6 +122,7 @@ func TestRoomOpenedWithoutStateNeverWins(t *testing.T) {
 		assert.Equal(t, room.Host, ana.Role)
 		assert.True(t, here != locked && stranger.Role != room.Host, "locked %t: %+v", locked, stranger)
 		assert.Empty(t, merged.Broadcast().Keys)
+		assert.Equal(t, locked, merged.Info().Locked)
 	}
 }
 
@@ -135,6 +136,11 @@ func TestSubstituteHostStepsDown(t *testing.T) {
 	right.must(t, replica.Command{Kind: replica.Expire})
 	ben, _ := right.Room().ByUser("ben")
 	require.Equal(t, room.Host, ben.Role)
+	cleo := right.must(t, join("cleo", "cleo", process(1))).Participant
+	right.must(t, replica.Command{
+		Kind: replica.Moderate, Session: "ben", Participant: ben.ID,
+		Moderation: &room.ModerationRequest{By: ben.ID, Target: cleo.ID, Action: room.SetRole, Role: room.Host},
+	})
 	right.moderate(t, "ben", "", room.Lock) // which must not shut out the host
 
 	merged := replica.Merge(
@@ -144,11 +150,11 @@ func TestSubstituteHostStepsDown(t *testing.T) {
 		"b",
 		func(node.Process) replica.Presence { return replica.Contained },
 	)
-	var roles []room.Role
+	roles := make(map[string]room.Role)
 	for _, m := range merged.Model.Members {
-		roles = append(roles, m.Participant.Role)
+		roles[m.Participant.User] = m.Participant.Role
 	}
-	assert.Equal(t, []room.Role{room.Host, room.Speaker}, roles)
+	assert.Equal(t, map[string]room.Role{"ana": room.Host, "ben": room.Speaker, "cleo": room.Host}, roles)
 }
 
 func TestStampsAreBounded(t *testing.T) {

@@ -163,7 +163,10 @@ func (c *Core) deliver(o *replica.Outcome) {
 	}
 	c.unsaved = c.unsaved || o.Unsaved && o.Entry.Command.Kind.IsDurable()
 	c.outcome = *o
-	c.cfg.Emit(Committed{&c.outcome})
+	lost := o.Entry.Command.Lost
+	if c.cfg.Emit(Committed{&c.outcome}); lost != nil && *lost == c.cfg.Self {
+		c.cfg.Emit(Synced{}) // this node's participants are still connected
+	}
 }
 
 // install replaces the replica.

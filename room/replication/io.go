@@ -189,7 +189,8 @@ type (
 		Before *replica.Replica
 		Merged bool
 	}
-	// Synced reports that commands are accepted again, by a new owner or after a pause.
+	// Synced reports that commands are accepted again, by a new owner or after a pause. The node corrects what the room
+	// says about its participants.
 	Synced struct{}
 	// Welcomed reports that the owner and a follower are in step on a new stream. Both emit it.
 	Welcomed struct {

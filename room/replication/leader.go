@@ -151,7 +151,8 @@ func (l *leader) advanceTakeover() bool {
 	}
 	l.advanceFollowers()
 	l.noteAbsent()
-	for len(l.absent) > 0 && !l.isAlive(l.absent[0].node) { // before their users resume
+	l.forgive(func(a absence) bool { return l.followerOf(a.node) != nil }) // the failure detector may lag behind
+	for len(l.absent) > 0 && !l.isAlive(l.absent[0].node) {                // before their users resume
 		_ = l.sequence(replica.Command{Kind: replica.DisconnectNode, From: l.cfg.Self, Lost: &l.absent[0].node})
 		l.absent = l.absent[1:]
 	}

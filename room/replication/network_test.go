@@ -218,6 +218,7 @@ func (p *pipe) deliver() {
 		p.frames = nil
 		for _, f := range frames {
 			p.to.receive(p, f)
+			p.to.settle()
 		}
 	}
 }
