@@ -3,6 +3,7 @@ import { HubbubError } from "../core/errors.js";
 import type { Caption, Message, User } from "../core/protocol.js";
 import type { GroupAgreement } from "./group-agreement.js";
 import { outdatedKey, type KeyChanger } from "./key-change.js";
+import type { Keyring } from "./keyring.js";
 import { UNKNOWN_NAME } from "./member-names.js";
 import { openCaption, openText, sealCaption, sealChat, sealWhisper, type Opened } from "./message-cipher.js";
 
@@ -30,6 +31,8 @@ export class EncryptedChat {
   /** By nonce, each message's first ID and time, and the ID and `seq` that it has in a numbering. */
   readonly #messages = new Map<string, { id: string; time: number; place: string; numbering: number }>();
   #numbering = 0;
+  /** By ciphertext. A merge may give a message a `seq` for which its key is no longer good. */
+  readonly #openedWith = new Map<string, Keyring>();
   readonly #captions = new Map<string, string>();
   #last: Promise<unknown> = Promise.resolve();
 
@@ -144,9 +147,12 @@ export class EncryptedChat {
   }
 
   async #decrypt({ seq, user, text }: Message): Promise<Awaited<ReturnType<typeof openText>>> {
-    for (const keyring of (await this.#keys?.keyringsFor(seq)) ?? [this.#group.keyring]) {
+    const known = this.#openedWith.get(text);
+    for (const keyring of known ? [known] : ((await this.#keys?.keyringsFor(seq)) ?? [this.#group.keyring])) {
       const opened = await openText(keyring, user.id, text).catch(() => undefined);
-      if (opened) return opened;
+      if (!opened) continue;
+      remember(this.#openedWith, text, keyring);
+      return opened;
     }
     return undefined;
   }

@@ -90,6 +90,19 @@ it(
 );
 
 it(
+  "keeps showing a message under the old key that a merge has renumbered",
+  async () => {
+    const [ada, ben] = await enterAll("Ada", "Ben");
+    await ada.room.chat("before");
+    await ada.room.changeKey();
+    await eventually(() => expect([textsOf(ben), ben.keys.length]).toEqual([["before"], 1]));
+    server.merge("e2ee1:unreadable");
+    await eventually(() => expect(ben.room.messages).toMatchObject([{ text: "before", seq: 2 }]));
+  },
+  TIMEOUT,
+);
+
+it(
   "lets a reconnecting member follow, and sends their waiting message under the new key only",
   async () => {
     const [ada, ben] = await enterAll("Ada", "Ben");

@@ -66,6 +66,14 @@ export class KeyedServer extends FakeServer {
     return message;
   }
 
+  /** Puts another side's message first, as the merge of a partition may. */
+  merge(text: string): void {
+    const all = [{ ...this.#messages[0]!, id: "other side", text }, ...this.#messages.splice(0)];
+    this.#messages.push(...all.map((message, i) => ({ ...message, seq: i + 1 })));
+    this.room = { ...this.room, version: this.room.version + 1 };
+    this.#change({ merges: 1 });
+  }
+
   /** Sets the `keyChange` that clients see. */
   show(keyChange: KeyChange | undefined): void {
     Reflect.deleteProperty(this.room, "keyChange");
