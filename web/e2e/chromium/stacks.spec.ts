@@ -15,6 +15,7 @@ test("the documented client for another WebRTC stack joins and is heard", async 
   const werift = await WeriftClient.join(info.outputPath("join.mjs"), server.url, room, voices(1)[0]!);
   try {
     await expectToHearEachOther(ada, werift);
+    await expect(ada.tile(werift)).toHaveAttribute("data-speaking", "true");
   } finally {
     await werift.leave();
   }

@@ -1,6 +1,6 @@
 import { pathToFileURL } from "node:url";
 import OpusScript from "opusscript";
-import { MediaStreamTrack, RtpHeader, RtpPacket } from "werift";
+import { RtpHeader, RtpPacket } from "werift";
 import { extractExample } from "./example.ts";
 import type { Listener } from "./hearing.ts";
 import { detectTones, THRESHOLD, TONES } from "./tones.ts";
@@ -11,14 +11,15 @@ const FRAME = 960;
 /** Tone detection window in samples. */
 const WINDOW = RATE / 5;
 
+type Send = (packet: RtpPacket, samples: Int16Array) => Promise<void>;
+
 /** The exports of the werift example. */
 interface Example {
   join: (
     url: string,
     room: string,
-    microphone: MediaStreamTrack,
     hear: (packet: RtpPacket) => void,
-  ) => Promise<() => Promise<void>>;
+  ) => Promise<{ send: Send; leave: () => Promise<void> }>;
 }
 
 /** A participant without a browser that also plays a tone. */
@@ -35,9 +36,8 @@ export class WeriftClient implements Listener {
     const client = new WeriftClient(tone);
     await extractExample("integrate/native-clients.md", "werift", file);
     const { join } = (await import(pathToFileURL(file).href)) as Example;
-    const microphone = new MediaStreamTrack({ kind: "audio" });
-    const leave = await join(url.replace(/^http/, "ws"), room, microphone, ({ payload }) => client.hear(payload));
-    const silence = client.play(microphone);
+    const { send, leave } = await join(url.replace(/^http/, "ws"), room, ({ payload }) => client.hear(payload));
+    const silence = client.play(send);
     client.stop = async () => (silence(), await leave());
     return client;
   }
@@ -57,25 +57,22 @@ export class WeriftClient implements Listener {
   }
 
   /** Sends the tone in real time until the returned function is called. */
-  private play(microphone: MediaStreamTrack): () => void {
+  private play(send: Send): () => void {
     const encoder = new OpusScript(RATE, 1, OpusScript.Application.VOIP);
     const began = Date.now();
     let frames = 0;
     const timer = setInterval(() => {
       for (; frames * 20 <= Date.now() - began; frames++) {
-        const sound = Buffer.alloc(2 * FRAME);
-        for (let i = 0; i < FRAME; i++)
-          sound.writeInt16LE(
-            Math.round(8_000 * Math.sin((2 * Math.PI * this.tone * (frames * FRAME + i)) / RATE)),
-            2 * i,
-          );
+        const sound = Int16Array.from({ length: FRAME }, (_, i) =>
+          Math.round(8_000 * Math.sin((2 * Math.PI * this.tone * (frames * FRAME + i)) / RATE)),
+        );
         const header = new RtpHeader({
           payloadType: 96,
           sequenceNumber: frames & 0xffff,
           timestamp: frames * FRAME,
           ssrc: 1,
         });
-        microphone.writeRtp(new RtpPacket(header, Buffer.from(encoder.encode(sound, FRAME))));
+        void send(new RtpPacket(header, Buffer.from(encoder.encode(Buffer.from(sound.buffer), FRAME))), sound);
       }
     }, 5);
     return () => clearInterval(timer);
