@@ -131,6 +131,8 @@ func (c *Checker) Check(who caller.Viewer, seat caller.Seat, action policy.Actio
 	q := c.ask(who, action, on)
 	q.target.Distant = on.Recipient != "" && q.rule.Grant&policy.Whispering != 0 &&
 		(seat == nil || seat.RoomWith(on.Recipient) == "")
+	q.target.Unlisted = contacts(action) && on.Recipient != "" && on.Recipient != who.User.ID &&
+		!who.Grants.MayContact(on.Recipient)
 	if q.rule.Role == policy.Outsider {
 		return q.answer()
 	}
@@ -271,6 +273,12 @@ func (c *Checker) NameFor(who identity.Identity) string {
 func (c *Checker) HasAccount(user string) bool {
 	account, _ := c.facts.Account(user)
 	return account.Rank != 0
+}
+
+// IsBot reports whether a user has a bot account.
+func (c *Checker) IsBot(user string) bool {
+	account, _ := c.facts.Account(user)
+	return account.Creator != ""
 }
 
 // RoleOf converts a participant's role.

@@ -57,6 +57,8 @@ func (q *question) reason(verdict policy.Verdict) string {
 		return "the token does not allow you to " + q.rule.Verb
 	case policy.OutOfReach:
 		return "the token only allows whispers within the same room"
+	case policy.NotAContact:
+		return "this user is not among the token's contacts"
 	case policy.NotAdmitted, policy.NotPresent, policy.RoleTooLow:
 		return q.reasonInRoom(verdict)
 	case policy.BelowLevel:

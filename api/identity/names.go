@@ -56,6 +56,28 @@ func CheckTitle(field, s string) *wire.Error {
 	return nil
 }
 
+// CleanName returns a valid display name for one from another system, whose user cannot correct it here. A valid name
+// is unchanged. The result is "" if nothing visible is left.
+func CleanName(name string) string {
+	if CheckName(name) == nil {
+		return name
+	}
+	var kept []rune
+	var prev rune
+	for _, r := range name {
+		if unicode.IsSpace(r) {
+			r = ' '
+		}
+		if !IsHidden(r, prev) && len(kept) < maxName && (r != ' ' || prev != ' ' && prev != 0) {
+			kept, prev = append(kept, r), r
+		}
+	}
+	if name = strings.TrimSpace(string(kept)); CheckName(name) != nil {
+		return ""
+	}
+	return name
+}
+
 // NameKey returns what identifies a name that must be unique. Case, white space, invisible characters and equivalent
 // encodings do not count.
 func NameKey(name string) string {

@@ -61,6 +61,9 @@ type Grants struct {
 	List    bool         `json:"list,omitempty"`
 	Admin   bool         `json:"admin,omitempty"`
 	Also    string       `json:"also,omitempty"` // a second room, to which a host has moved a guest
+	// Contacts limits whom the user may call, whisper to or message: user IDs, or prefixes that end with "*". nil is no
+	// limit, and an empty list is nobody. The pointer keeps Grants comparable.
+	Contacts *[]string `json:"contacts,omitempty"`
 	// Confined opts into narrower rights: Admin covers only Room, the host role for "*" covers no private room, and the
 	// user's invitations expire with the token.
 	Confined bool `json:"confined,omitempty"`
@@ -84,6 +87,33 @@ var guestGrants = Grants{Room: "*", Role: room.Speaker, Whisper: WhisperAny, Cal
 // MayEnter reports whether the grants allow joining the room.
 func (g Grants) MayEnter(name string) bool {
 	return g.Room == "*" || g.Room == name || g.Also != "" && g.Also == name
+}
+
+// MayContact reports whether [Grants.Contacts] includes a user.
+func (g Grants) MayContact(user string) bool {
+	return g.Contacts == nil || slices.ContainsFunc(*g.Contacts, func(contact string) bool {
+		prefix, isPrefix := strings.CutSuffix(contact, "*")
+		return contact == user || isPrefix && strings.HasPrefix(user, prefix)
+	})
+}
+
+// maxContacts limits [Grants.Contacts], which every resume token repeats.
+const maxContacts = 100
+
+func checkContacts(contacts *[]string) error {
+	if contacts == nil {
+		return nil
+	}
+	if len(*contacts) > maxContacts {
+		return fmt.Errorf("token: hubbub.contacts has %d entries, must be at most %d", len(*contacts), maxContacts)
+	}
+	for _, contact := range *contacts {
+		err := CheckIdentifier("an entry of hubbub.contacts", strings.TrimSuffix(contact, "*"))
+		if err != nil && contact != "*" {
+			return fmt.Errorf("token: %s", err.Message)
+		}
+	}
+	return nil
 }
 
 // Hosts reports whether the grants make their user a host of a room that they cover.
@@ -219,8 +249,12 @@ func (ring keyring) verify(token string) (Token, error) {
 		return Token{}, fmt.Errorf("token: no such role: %q, must be host, speaker or listener", g.Role)
 	case g.Whisper != "" && g.Whisper != WhisperNone && g.Whisper != WhisperRoom && g.Whisper != WhisperAny:
 		return Token{}, fmt.Errorf("token: no such whisper scope: %q, must be any, room or none", g.Whisper)
-	case claims.Name != "" && CheckName(claims.Name) != nil:
-		return Token{}, fmt.Errorf("token: %s", CheckName(claims.Name).Message)
+	}
+	if err := checkContacts(g.Contacts); err != nil {
+		return Token{}, err
+	}
+	if claims.Name != "" { // it stays fixed, even if nothing of it is left
+		claims.Name = cmp.Or(CleanName(claims.Name), claims.Subject)
 	}
 	if g.ID = ""; invitation {
 		g.ID = InvitationID(token)

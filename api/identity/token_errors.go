@@ -52,6 +52,8 @@ func describeType(t reflect.Type) string {
 		return "a string"
 	case t.Kind() == reflect.Bool:
 		return "true or false"
+	case t.Kind() == reflect.Slice:
+		return "a list of strings"
 	case t.Kind() == reflect.Struct:
 		return "an object"
 	}

@@ -47,12 +47,17 @@ func TestTokenErrorNamesTheClaim(t *testing.T) {
 		"token: neither the header's kid nor iss names an API key":          {"iss": nil},
 		"token: sub is the user ID of an API key, which needs hubbub.admin": {"sub": "key:web"},
 
-		`no API key "shop"`:                                 {"iss": "shop"},
-		"token: sub must be a string":                       {"sub": 7},
-		"token: hubbub must be an object":                   {"hubbub": "tea"},
-		"token: hubbub.room must be a string":               {"hubbub": object{"room": 7}},
-		"token: hubbub.call must be true or false":          {"hubbub": object{"call": "yes"}},
-		"token: hubbub.whisper must be any, room or none":   {"hubbub": object{"whisper": true}},
+		`no API key "shop"`:                                           {"iss": "shop"},
+		"token: sub must be a string":                                 {"sub": 7},
+		"token: hubbub must be an object":                             {"hubbub": "tea"},
+		"token: hubbub.room must be a string":                         {"hubbub": object{"room": 7}},
+		"token: hubbub.call must be true or false":                    {"hubbub": object{"call": "yes"}},
+		"token: hubbub.whisper must be any, room or none":             {"hubbub": object{"whisper": true}},
+		"token: hubbub.contacts must be a list of strings":            {"hubbub": object{"contacts": "bea"}},
+		"token: hubbub.contacts has 101 entries, must be at most 100": {"hubbub": object{"contacts": make([]string, 101)}},
+		"token: an entry of hubbub.contacts contains '*', only letters, digits and -_.: are allowed": {
+			"hubbub": object{"contacts": []string{"*:ada"}},
+		},
 		"token: exp must be a number of seconds since 1970": {"exp": "1h"},
 		"token: nbf must be a number of seconds since 1970": {"nbf": true},
 		"token: aud must be a string or a list of strings":  {"aud": []int{7}},
@@ -148,4 +153,27 @@ func TestExpiryInMillisecondsExpires(t *testing.T) {
 	}
 	_, err := connect(time.Now().Add(-time.Hour).UnixMilli())
 	require.ErrorContains(t, err, "expired")
+}
+
+func TestTokenNameIsCleaned(t *testing.T) {
+	t.Parallel()
+	key := identity.APIKey{ID: "web", Secret: strings.Repeat("s", 32)}
+	tokens := identity.New([]identity.APIKey{key}, false, nil)
+	const scotland = "\U0001f3f4\U000e0067\U000e0062\U000e0073\U000e0063\U000e0074\U000e007f"
+	for name, want := range map[string]string{
+		"Ada  L.":                      "Ada  L.",
+		"\u200fعلي\u200f":              "علي",
+		" Ada\r\nLovelace\t":           "Ada Lovelace",
+		"\u202eAda " + scotland:        "Ada " + scotland,
+		strings.Repeat("汉", 80):        strings.Repeat("汉", 64),
+		strings.Repeat("\n", 80) + "A": "A",
+		"\u200b\u3164":                 "ada",
+	} {
+		token, err := identity.Token{User: "ada", Name: name}.Sign(key)
+		require.NoError(t, err)
+		who, err := tokens.ByToken(token, "Chosen")
+		require.NoError(t, err, "%q", name)
+		require.Equal(t, want, who.User.Name)
+		require.True(t, who.Named)
+	}
 }

@@ -51,6 +51,8 @@ type Target struct {
 	Staff bool
 	// Distant means that the recipient of a whisper is not in the actor's room.
 	Distant bool
+	// Unlisted means that the actor's token limits whom they contact, and leaves out the recipient.
+	Unlisted bool
 }
 
 // Verdict is Allowed, or the first reason for a denial.
@@ -77,6 +79,7 @@ const (
 	InTextRoom
 	BlockedByEither
 	NewcomerPaused
+	NotAContact
 )
 
 // moderatorsWork is what a ban from a room leaves to server moderators who may lift it. None of it lets them hear the room or be heard.
@@ -117,6 +120,8 @@ func Decide(actor Actor, action Action, target Target) Verdict {
 		return NotGranted
 	case rule.Grant&Whispering != 0 && target.Distant && actor.Grants&WhisperingAnywhere == 0:
 		return OutOfReach
+	case target.Unlisted:
+		return NotAContact
 	case restrictions&Block != 0:
 		return BlockedByEither
 	}

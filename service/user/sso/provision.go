@@ -201,16 +201,7 @@ func identityOf(who oidc.User) accountdb.Identity {
 // nameFrom returns the first valid display name.
 func nameFrom(names ...string) string {
 	for _, name := range names {
-		var before rune
-		name = strings.TrimSpace(truncate(strings.Map(func(r rune) rune {
-			hidden := identity.IsHidden(r, before)
-			before = r
-			if hidden {
-				return -1
-			}
-			return r
-		}, name), 64))
-		if identity.CheckName(name) == nil {
+		if name = identity.CleanName(strings.TrimSpace(name)); name != "" {
 			return name
 		}
 	}
