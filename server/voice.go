@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -8,6 +9,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/module"
+	"hubbub/internal/policy"
 	"hubbub/room"
 	"hubbub/service/chat/conversation"
 	"hubbub/service/voice/call"
@@ -80,6 +82,15 @@ func newCalls(b *base, users userArea, hooks webhooks, sessions *signaling.Sessi
 		cfg.Finished = func(c call.Call, duration time.Duration) { chat.conversations.RecordCall(callRecord(c, duration)) }
 		cfg.Refused = func(by caller.Caller, c call.Call) { chat.conversations.RecordRefusedCall(by, callRecord(c, 0)) }
 	}
+	if hooks.Hooks != nil {
+		cfg.BackendRings = func(ctx context.Context, user string) (name string, rings bool) {
+			if !hooks.RingsOffline() || !users.mayConnectLater(user) {
+				return "", false
+			}
+			name, _ = b.storedName(ctx, user) // the call must not depend on the database
+			return cmp.Or(name, user), true
+		}
+	}
 	calls := call.New(b.ctx, cfg)
 	if hooks.Hooks != nil {
 		b.back.callChanged.subscribe(hooks.Called)
@@ -100,6 +111,12 @@ func newCalls(b *base, users userArea, hooks webhooks, sessions *signaling.Sessi
 		func() int { return calls.Count(call.Accepted) })
 	b.add(calls.Module())
 	return calls
+}
+
+// mayConnectLater reports whether an ID can be that of an account or token user who is not banned.
+func (users userArea) mayConnectLater(user string) bool {
+	foreign := identity.IsGuestID(user) || identity.IsKeyUser(user) || identity.IsGatewayID(user)
+	return (!foreign || users.access.HasAccount(user)) && users.access.RestrictionsOf(user, "")&policy.ServerBan == 0
 }
 
 // callRecord returns the entry for a finished call in its parties' conversation.

@@ -9,6 +9,7 @@ const (
 	ListRooms   Action = "list_rooms"
 	ListUsers   Action = "list_users"
 	Call        Action = "call"
+	ManageCalls Action = "manage_calls"
 )
 
 var sessionRules = []Rule{
@@ -22,4 +23,5 @@ var sessionRules = []Rule{
 	{Action: ListRooms, Verb: "list rooms", Kinds: Users, Grant: ListingRooms, Despite: Timeout},
 	{Action: ListUsers, Verb: "list users", Kinds: Users, Grant: ListingUsers, Despite: Timeout},
 	{Action: Call, Verb: "place calls", Kinds: Users, Grant: Calling},
+	{Action: ManageCalls, Verb: "start and end calls between users", Kinds: APIKey},
 }

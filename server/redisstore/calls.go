@@ -58,6 +58,9 @@ type storedCall struct {
 	Network    netip.Prefix `json:"network,omitzero"`
 	PlacedBy   string       `json:"placed_by,omitempty"`
 	AnsweredBy string       `json:"answered_by,omitempty"`
+	AnsweredAt int64        `json:"answered_at,omitempty"`
+	Backend    bool         `json:"backend,omitempty"`
+	Offline    bool         `json:"offline,omitempty"`
 }
 
 // NewCalls returns a store backed by r. now is the clock for expiry; nil uses Redis's, so that node clocks need
@@ -215,9 +218,20 @@ func (s *Calls) ttlMillis(c call.Call) int64 {
 
 func encodeCall(c call.Call) ([]byte, error) {
 	encoded, err := json.Marshal(storedCall{
-		ID: c.ID, From: c.From, FromName: c.FromName, To: c.To, ToName: c.ToName,
-		Media: c.Media, Room: c.Room, Expires: c.Expires.UnixMilli(), Network: c.Network,
-		PlacedBy: c.PlacedBy, AnsweredBy: c.AnsweredBy,
+		ID:         c.ID,
+		From:       c.From,
+		FromName:   c.FromName,
+		To:         c.To,
+		ToName:     c.ToName,
+		Media:      c.Media,
+		Room:       c.Room,
+		Expires:    c.Expires.UnixMilli(),
+		Network:    c.Network,
+		PlacedBy:   c.PlacedBy,
+		AnsweredBy: c.AnsweredBy,
+		AnsweredAt: c.AnsweredAt,
+		Backend:    c.Backend,
+		Offline:    c.Offline,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("encoding a call: %w", err)
@@ -240,6 +254,7 @@ func decodeCall(record string) (call.Call, error) {
 		ID: c.ID, From: c.From, FromName: c.FromName, To: c.To, ToName: c.ToName,
 		Media: c.Media, Room: c.Room, State: call.State(state), Expires: time.UnixMilli(c.Expires),
 		Network: c.Network, PlacedBy: c.PlacedBy, AnsweredBy: c.AnsweredBy,
+		AnsweredAt: c.AnsweredAt, Backend: c.Backend, Offline: c.Offline,
 	}, nil
 }
 

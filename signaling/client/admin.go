@@ -56,6 +56,20 @@ func (h HTTP) EraseUser(ctx context.Context, user string) error {
 	return h.Call(ctx, "erase_user", map[string]any{"user": user}, nil)
 }
 
+// CreateCall rings the user from and, once they have answered, the user to. It requires an API key.
+func (h HTTP) CreateCall(ctx context.Context, from, to, media string) (Call, error) {
+	var result struct{ Call Call }
+	err := h.Call(ctx, "create_call", object{"from": from, "to": to, "media": media}, &result)
+	return result.Call, err
+}
+
+// EndCall ends any user's call, or cancels it while it rings. It requires an API key.
+func (h HTTP) EndCall(ctx context.Context, id string) (Call, error) {
+	var result struct{ Call Call }
+	err := h.Call(ctx, "end_call", object{"call": id}, &result)
+	return result.Call, err
+}
+
 // ExportUser returns the data of a user without an account as JSON or, with files, as a ZIP. It requires an API key.
 // The caller closes the result.
 func (h HTTP) ExportUser(ctx context.Context, user string, files bool) (io.ReadCloser, error) {

@@ -142,6 +142,9 @@ type Call struct {
 	ExpiresAt int64  `json:"expiresAt"` // when ringing times out, in Unix milliseconds
 	// Elsewhere means that another of the user's sessions has placed or answered the call.
 	Elsewhere bool `json:"elsewhere,omitempty"`
+	FromBot   bool `json:"fromBot,omitempty"` // From is a bot
+	ToBot     bool `json:"toBot,omitempty"`   // To is a bot
+	Backend   bool `json:"backend,omitempty"` // started by [HTTP.CreateCall]
 }
 
 // Slot is a receive-only m-line and the participant it currently carries.

@@ -98,6 +98,12 @@ func Rows() []Row {
 		{Name: "call", Params: `{"to":"offline","media":"audio"}`, Want: all(480)},
 		{Name: "answer", Params: `{"call":"unknown","accept":true}`, Want: all(404)},
 		{Name: "hangup", Params: `{"call":"unknown"}`, Want: all(404)},
+		{
+			Name:   "create_call",
+			Params: `{"from":"away","to":"offline","media":"audio"}`,
+			Want:   outcomes{403, 403, 403, 403, 403, 480},
+		},
+		{Name: "end_call", Params: `{"call":"unknown"}`, Want: outcomes{403, 403, 403, 403, 403, 404}},
 
 		// The room's messages.
 		{Name: "open_conversation", Params: vault, Want: readers(403)},

@@ -29,6 +29,7 @@ func Run(t *testing.T, open func(t *testing.T, limits call.Limits, now func() ti
 	for name, test := range map[string]func(m *calls){
 		"transition between states":   callsTransition,
 		"survive a round trip":        callsRoundTrip,
+		"are placed once":             callsArePlacedOnce,
 		"make users busy":             callsKeepBusy,
 		"are unique per pair":         callsAreUniquePerPair,
 		"are bounded":                 callsAreBounded,
@@ -285,4 +286,26 @@ func callsRenewLease(m *calls) {
 	m.move(c, call.Ended)
 	wantKept(call.Ended)
 	m.wantOf("ana")
+}
+
+func callsArePlacedOnce(m *calls) {
+	c := m.make("1", "ada", "bea")
+	c.Backend, c.Offline = true, true
+	require.NoError(m.t, m.Create(m.t.Context(), c))
+	other := m.move(m.ring("2", "cem", "ada"), call.Accepted)
+	c.PlacedBy, c.Expires = "desk", time.UnixMilli(c.Expires.Add(time.Minute).UnixMilli())
+	_, _, err := m.Transition(m.t.Context(), c, call.Ringing)
+	require.ErrorIs(m.t, err, call.ErrBusy)
+	m.move(other, call.Ended)
+	require.Equal(m.t, c, m.move(c, call.Ringing))
+
+	late := c
+	late.PlacedBy = "phone"
+	current, changed, err := m.Transition(m.t.Context(), late, call.Ringing)
+	require.NoError(m.t, err)
+	require.False(m.t, changed)
+	require.Equal(m.t, c, current)
+
+	c.AnsweredAt = 7
+	require.Equal(m.t, c.AnsweredAt, m.move(c, call.Accepted).AnsweredAt)
 }

@@ -6,15 +6,17 @@
 -- ARGV[5]  TTL of the call in the new state, in milliseconds
 -- ARGV[6]  maximum number of retained finished calls
 -- ARGV[7]  minimum TTL of the keys, in milliseconds
--- ARGV[8]  call, in JSON, which replaces the stored one when it is accepted
+-- ARGV[8]  call, in JSON, which replaces the stored one when it is placed or accepted
 local id, from, to, ttl = ARGV[2], ARGV[3], ARGV[4], tonumber(ARGV[5])
 local state, record = read(id)
 if not state then
   return {}
 elseif state ~= from then
   return {'unchanged', record}
+elseif to == 'ringing' and cjson.decode(string.sub(record, #state + 2)).placed_by then
+  return {'unchanged', record}
 end
-if to == 'accepted' then
+if to == 'accepted' or to == 'ringing' then
   for _, key in ipairs({KEYS[4], KEYS[5]}) do
     for _, other in ipairs(redis.call('SMEMBERS', key)) do
       if read(other) == 'accepted' then
@@ -22,9 +24,7 @@ if to == 'accepted' then
       end
     end
   end
-end
-if to == 'accepted' then
-  record = 'accepted\n' .. ARGV[8]
+  record = to .. '\n' .. ARGV[8]
   write(id, record, ttl)
 else
   record = to .. string.sub(record, #state + 1)

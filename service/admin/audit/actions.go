@@ -44,7 +44,7 @@ func actions() map[string][]string {
 			"restore_staged", "restored", "rooms_arranged",
 		},
 		"sign_in": {"failed", "succeeded"},
-		"user":    {"banned", "erased", "exported", "timeout", "unbanned"},
+		"user":    {"banned", "call_ended", "call_started", "erased", "exported", "timeout", "unbanned"},
 	}
 }
 

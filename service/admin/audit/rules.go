@@ -39,6 +39,9 @@ func auditRules() map[string][]auditRule {
 		"erase_user": {{action: "user.erased"}},
 		"timeout":    {{action: "user.timeout", details: "duration reason"}},
 
+		"create_call": {{action: "user.call_started", details: "from media", target: "call.to.id", result: "call.id"}},
+		"end_call":    {{action: "user.call_ended", details: "call", target: "call.to.id"}},
+
 		"make_group": {
 			{action: "server.group_created", details: "name oidc add", result: "group.id", members: true},
 		},

@@ -103,19 +103,34 @@ func (n *Notifier) Called(c call.Call) {
 		if c.State != call.Ringing {
 			return n.store.Silence(ctx, c.ID, string(c.State), time.Now().Add(dismissalTTL))
 		}
-		quiet, err := n.store.Quiet(ctx, c.To)
+		var silenced bool
+		if c.Backend && !c.Pending() { // it has rung for the caller so far
+			var err error
+			if silenced, err = n.store.Silence(
+				ctx,
+				c.ID,
+				string(call.Accepted),
+				time.Now().Add(dismissalTTL),
+			); err != nil {
+				return false, err
+			}
+		}
+		quiet, err := n.store.Quiet(ctx, c.RingsFor())
 		if err != nil {
-			return false, err
+			return silenced, err
 		}
 		now, pair := time.Now(), [2]string{c.From, c.To}
+		if c.Pending() {
+			pair = [2]string{c.To, c.From}
+		}
 		if isQuiet(quiet, now) {
 			last, before := n.suppressed.Get(pair)
 			n.suppressed.Add(pair, now)
 			if !before || now.Sub(last) > repeatCallWindow {
-				return false, nil
+				return silenced, nil
 			}
 		}
-		return true, n.store.Ring(ctx, c.To, c.ID, c.Expires)
+		return true, n.store.Ring(ctx, c.RingsFor(), c.ID, c.Expires)
 	})
 }
 

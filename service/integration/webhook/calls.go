@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"time"
 
 	"hubbub/api/identity"
@@ -18,17 +19,37 @@ import (
 
 // Called queues the event for a call's new state. It does not block.
 func (h *Hooks) Called(c call.Call) {
-	if !h.wants(string(callChanged)) {
+	if !h.wants(string(callChanged)) && !h.wants(string(callOffline)) {
 		return
 	}
 	data := callData{
-		ID:    c.ID,
-		From:  identity.User{ID: c.From, Name: c.FromName},
-		To:    identity.User{ID: c.To, Name: c.ToName},
-		Media: c.Media,
-		State: c.State,
+		ID:      c.ID,
+		From:    identity.User{ID: c.From, Name: c.FromName},
+		To:      identity.User{ID: c.To, Name: c.ToName},
+		Media:   c.Media,
+		State:   c.State,
+		Backend: c.Backend,
+		Pending: c.Pending(),
+		EndedBy: c.EndedBy,
 	}
-	h.enqueue(newNote(time.Now(), func(tx *eventTx) error { return tx.changeCall(data) }))
+	if c.State == call.Ended {
+		data.Duration = c.Duration(time.Now()).Milliseconds()
+	}
+	h.enqueue(newNote(time.Now(), func(tx *eventTx) error {
+		if err := tx.changeCall(data); err != nil || c.State != call.Ringing || !c.Offline {
+			return err
+		}
+		ring := offlineData{User: c.RingsFor(), ExpiresAt: c.Expires.UnixMilli(), Call: data}
+		return emit(tx, callOffline, aboutCall+c.ID, c.ID+" "+ring.User, ring)
+	}))
+}
+
+// RingsOffline reports whether a receiver rings users who have no connection. A pattern such as "*" does not count,
+// since it would change what `call` responds. It does not block.
+func (h *Hooks) RingsOffline() bool {
+	return slices.ContainsFunc(h.receivers, func(r *receiver) bool {
+		return slices.Contains(r.Events, string(callOffline)) && !h.isGone(r.Receiver)
+	})
 }
 
 func stageOf(s call.State) webhookdb.Stage {
@@ -65,10 +86,13 @@ func (tx *eventTx) changeCall(data callData) error {
 		}
 	}
 	for _, state := range append(states, data.State) {
-		data.State = state
+		step := data
+		if step.State = state; !state.Finished() {
+			step.EndedBy, step.Duration = "", 0
+		}
 		about := data.ID + " " + string(state)
 		tx.ids[eventKey(string(callChanged), about)] = derivedID(about)
-		if err := emit(tx, callChanged, aboutCall+data.ID, about, data); err != nil {
+		if err := emit(tx, callChanged, aboutCall+data.ID, about, step); err != nil {
 			return err
 		}
 	}
@@ -114,7 +138,7 @@ func (h *Hooks) endedCalls() (notes []*note, err error) {
 		if err != nil {
 			return notes, err
 		}
-		found, err := h.calls.Find(h.ctx, data.From.ID, data.ID)
+		found, err := h.calls.Get(h.ctx, data.ID)
 		switch refused, _ := errors.AsType[*wire.Error](err); {
 		case err == nil && found.Call.State.Finished():
 			data.State = found.Call.State

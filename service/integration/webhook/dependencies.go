@@ -16,7 +16,7 @@ type Rooms interface {
 
 // Calls looks up calls whose end was not reported.
 type Calls interface {
-	// Find returns one of a user's calls. It blocks on the call store. A protocol error with code 404 means that the
+	// Get returns a call. It blocks on the call store. A protocol error with code 404 means that the
 	// call is gone. After any other error, its state is unknown.
-	Find(ctx context.Context, user, id string) (call.Result, error)
+	Get(ctx context.Context, id string) (call.Result, error)
 }

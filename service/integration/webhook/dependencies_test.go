@@ -66,7 +66,7 @@ type fakeCalls struct {
 	err   error
 }
 
-func (c fakeCalls) Find(context.Context, string, string) (call.Result, error) {
+func (c fakeCalls) Get(context.Context, string) (call.Result, error) {
 	return call.Result{Call: call.Object{State: c.state}}, c.err
 }
 

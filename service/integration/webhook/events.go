@@ -53,6 +53,8 @@ const (
 	accountDeleted Event[deletedAccountData] = "account.deleted"
 	// A user reported a message or another user. Sent only on request.
 	reportCreated Event[reportData] = "report.created"
+	// A call rings for a user who has no connection. Calls to such users ring only if a receiver names this type.
+	callOffline Event[offlineData] = "call.offline"
 )
 
 // isDefault reports whether receivers get an event type without naming it. The list never grows, since a receiver may
@@ -78,7 +80,7 @@ func Events() []wire.NotificationSpec {
 		messageCreated.described(), recordingReady.described(), callChanged.described(),
 		participantMuted.described(), participantUnmuted.described(), participantRoleChanged.described(),
 		messageEdited.described(), messageDeleted.described(), accountCreated.described(), accountUpdated.described(),
-		accountDeleted.described(), reportCreated.described(),
+		accountDeleted.described(), reportCreated.described(), callOffline.described(),
 	}
 }
 
@@ -137,6 +139,23 @@ type callData struct {
 	To    identity.User `json:"to"`
 	Media string        `json:"media" enum:"audio,video"`
 	State call.State    `json:"state"`
+	// Started with `create_call`.
+	Backend bool `json:"backend,omitempty"`
+	// With `backend`: `from` has not answered, so `to` has not been rung.
+	Pending bool `json:"pending,omitempty"`
+	// With a final state: the party, or `key:ID`, who caused it. Absent after a timeout or a lost connection.
+	EndedBy string `json:"endedBy,omitempty"`
+	// With `ended`: milliseconds since it was accepted, if known.
+	Duration int64 `json:"duration,omitempty"`
+}
+
+// offlineData is a WebhookCallOffline of the protocol: a user to ring by other means.
+type offlineData struct {
+	// The user ID of the party to ring.
+	User string `json:"user"`
+	// When it stops ringing, in Unix milliseconds.
+	ExpiresAt int64    `json:"expiresAt"`
+	Call      callData `json:"call"`
 }
 
 // mutedData is a WebhookMuted of the protocol: the participant whose mute state changed.

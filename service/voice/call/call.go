@@ -1,8 +1,8 @@
 // Package call implements one-to-one calls: all the callee's devices ring, and exactly one answers.
 //
 // [Calls] handles the call methods. A [Store] holds the authoritative state that all nodes share. table.go tracks the
-// state last sent to local users, owner.go decides which of a user's sessions has a call, and timers.go handles timeouts
-// and lease renewal.
+// state last sent to local users, owner.go decides which of a user's sessions has a call, timers.go handles timeouts
+// and lease renewal, and backend.go the calls that an API key starts.
 package call
 
 import (
@@ -29,6 +29,14 @@ import (
 // ringTimeout is how long a call rings before it is missed.
 const ringTimeout = 30 * time.Second
 
+// ringTime gives a user whom the backend rings the time to open a page.
+func (c Call) ringTime() time.Duration {
+	if c.Offline {
+		return 2 * ringTimeout
+	}
+	return ringTimeout
+}
+
 func roomOf(id string) string { return room.CallPrefix + id }
 
 // callOf returns the ID of the call that a room belongs to.
@@ -48,6 +56,10 @@ type Access interface {
 	Check(who caller.Viewer, seat caller.Seat, action policy.Action, on caller.Target) error
 	// Watch has f called whenever a result of Check may have changed. f must not block.
 	Watch(f func())
+	// IsRestricted reports whether a user is timed out, banned or disabled. It does not block.
+	IsRestricted(user string) bool
+	// IsBot reports whether a user has a bot account. It does not block.
+	IsBot(user string) bool
 }
 
 // Config holds the dependencies of Calls. Only Store may be nil.
@@ -69,9 +81,11 @@ type Config struct {
 	Changed func(c Call)
 	// Reachable returns the name of an offline user who can be rung by push notification.
 	Reachable func(ctx context.Context, user string) (name string, reachable bool)
-	Tasks     *task.Group            // owns all goroutines
-	Counts    *prometheus.CounterVec // transitions made by this node, by state
-	Log       *slog.Logger
+	// BackendRings, if not nil, returns the name of an offline user whom the backend rings. It may wait for the database.
+	BackendRings func(ctx context.Context, user string) (name string, rings bool)
+	Tasks        *task.Group            // owns all goroutines
+	Counts       *prometheus.CounterVec // transitions made by this node, by state
+	Log          *slog.Logger
 }
 
 // Calls connects two users in a private room. Each call has a single state that all nodes agree on. It is safe for
@@ -100,44 +114,23 @@ func New(ctx context.Context, cfg Config) *Calls {
 // Count returns the number of local users' calls in a state.
 func (cs *Calls) Count(state State) int { return cs.table.count(state) }
 
-// Object is a Call of the protocol: a call from one user to another.
-type Object struct {
-	ID    string        `json:"id"`
-	From  identity.User `json:"from"`
-	To    identity.User `json:"to"`
-	Media string        `json:"media" enum:"audio,video"`
-	// The room to `join` once the call is accepted.
-	Room string `json:"room"`
-	// Starts as `ringing`, may become `accepted`, and ends in one of the other states.
-	State State `json:"state"`
-	// When it stops ringing, in Unix milliseconds.
-	ExpiresAt int64 `json:"expiresAt"`
-	// Another of the user's sessions has placed or answered the call. This one should not join its room.
-	Elsewhere bool `json:"elsewhere,omitempty"`
-}
-
-// Result is a CallResult of the protocol: a response or notification about one call.
-type Result struct {
-	Call Object `json:"call"`
-}
-
-func toObject(c Call) Object {
-	return Object{
-		ID: c.ID, From: identity.User{ID: c.From, Name: c.FromName}, To: identity.User{ID: c.To, Name: c.ToName},
-		Media: c.Media, Room: c.Room, State: c.State, ExpiresAt: c.Expires.UnixMilli(),
-	}
-}
-
 // Ring creates a call and rings all the callee's devices. c must have the caller, the callee's ID, the media and the
-// network. reply is called before any device is notified.
+// network. reply is called before any device is notified. A pending call rings the caller's devices instead.
 func (cs *Calls) Ring(ctx context.Context, c Call, now time.Time, reply func(Result)) error {
-	callee, err := cs.reach(ctx, c.To)
+	callee, err := cs.locate(ctx, c.To)
 	if err != nil {
 		return err
 	}
+	if c.Offline = callee.offline; c.Pending() {
+		from, err := cs.locate(ctx, c.From)
+		if err != nil {
+			return wire.Offline.Error("from is not connected")
+		}
+		c.FromName, c.Offline, callee.local = from.name, from.offline, callee.local && from.local
+	}
 	c.ID = identity.NewID()
 	c.Room, c.ToName, c.State = roomOf(c.ID), callee.name, Ringing
-	c.Expires = now.Add(ringTimeout).Truncate(time.Millisecond)
+	c.Expires = now.Add(c.ringTime()).Truncate(time.Millisecond)
 	err = sharedstore.ErrUnavailable
 	if cs.table.shared != nil {
 		err = cs.table.shared.Create(ctx, c)
@@ -155,7 +148,7 @@ func (cs *Calls) Ring(ctx context.Context, c Call, now time.Time, reply func(Res
 	if err != nil {
 		return asError(err)
 	}
-	reply(Result{toObject(c)})
+	reply(cs.resultFor("", c))
 	cs.announce(c)
 	return nil
 }
@@ -171,7 +164,7 @@ func (cs *Calls) answer(ctx context.Context, user, id, lineage string, now time.
 	switch {
 	case err != nil:
 		return Result{}, err
-	case c.To != user:
+	case c.To != user && !c.Backend:
 		return Result{}, wire.Forbidden("the caller cannot answer")
 	}
 	if c.State == Ringing && !now.Before(c.Expires) {
@@ -179,16 +172,24 @@ func (cs *Calls) answer(ctx context.Context, user, id, lineage string, now time.
 			return Result{}, asError(err)
 		}
 	}
-	if c.State != Ringing {
-		return Result{}, wire.Conflict("the call is already %s", c.State)
+	if state := c.stateFor(user); state != Ringing {
+		return Result{}, wire.Conflict("the call is already %s", state)
 	}
-	to := Declined
-	if lineage != "" {
-		to, c.AnsweredBy = Accepted, lineage
+	to := Accepted
+	switch {
+	case lineage == "":
+		to, c.EndedBy = Declined, user
+	case c.Pending():
+		if c, err = cs.placed(ctx, c, lineage, now); err != nil {
+			return Result{}, err
+		}
+		to = Ringing
+	default:
+		c.AnsweredBy, c.AnsweredAt = lineage, now.UnixMilli()
 	}
 	changed, err := false, ErrBusy
 	// The shared store does not know a call from its outage before the next renewal.
-	if to != Accepted || cs.table.isLocal(c.ID) || !cs.table.local.hasAccepted(c.From, c.To) {
+	if to == Declined || cs.table.isLocal(c.ID) || !cs.table.local.hasAccepted(c.From, c.To) {
 		c, changed, err = cs.transition(ctx, c, to)
 	}
 	switch {
@@ -197,9 +198,9 @@ func (cs *Calls) answer(ctx context.Context, user, id, lineage string, now time.
 	case err != nil:
 		return Result{}, asError(err)
 	case !changed:
-		return Result{}, wire.Conflict("the call is already %s", c.State)
+		return Result{}, wire.Conflict("the call is already %s", c.stateFor(user))
 	}
-	return Result{toObject(c)}, nil
+	return cs.resultFor(user, c), nil
 }
 
 // HangUp ends an accepted call, or cancels or declines a ringing one.
@@ -208,20 +209,26 @@ func (cs *Calls) HangUp(ctx context.Context, user, id string) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
+	return cs.endAs(ctx, user, c)
+}
+
+// endAs finishes a call for a party or an API key.
+func (cs *Calls) endAs(ctx context.Context, user string, c Call) (Result, error) {
 	for {
 		to := Ended
 		switch {
 		case c.State.Finished():
-			return Result{}, wire.Conflict("the call is already %s", c.State)
+			return Result{}, wire.Conflict("the call is already %s", c.stateFor(user))
 		case c.State == Accepted:
-		case c.To == user:
+		case c.RingsFor() == user:
 			to = Declined
 		default:
 			to = Cancelled
 		}
+		c.EndedBy = user
 		current, changed, err := cs.finish(ctx, c, to)
 		if err != nil || changed {
-			return Result{toObject(current)}, asError(err)
+			return cs.resultFor(user, current), asError(err)
 		}
 		c = current // it was answered concurrently
 	}
@@ -233,13 +240,13 @@ func (cs *Calls) Find(ctx context.Context, user, id string) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	return Result{toObject(c)}, nil
+	return cs.resultFor(user, c), nil
 }
 
 // own returns a call if the user is a party to it. To anyone else it does not exist.
 func (cs *Calls) own(ctx context.Context, user, id string) (Call, error) {
 	c, err := cs.find(ctx, id)
-	if err == nil && !c.Involves(user) {
+	if err == nil && !c.isShownTo(user) {
 		err = ErrNoCall
 	}
 	return c, asError(err)
@@ -287,6 +294,7 @@ func (cs *Calls) transition(ctx context.Context, c Call, to State) (current Call
 	switch {
 	case err != nil:
 	case changed:
+		current.EndedBy = c.EndedBy
 		cs.Counts.WithLabelValues(string(to)).Inc()
 		cs.finished(current)
 		cs.announce(current)
@@ -314,10 +322,10 @@ func (cs *Calls) end(c Call) {
 	}
 }
 
-// finished reports a finished call, with its duration if this node saw it accepted.
+// finished reports a finished call with its duration, unless the callee never knew of it.
 func (cs *Calls) finished(c Call) {
-	if c.State.Finished() && cs.Config.Finished != nil {
-		cs.Config.Finished(c, cs.table.duration(c.ID, time.Now()))
+	if c.State.Finished() && !c.Pending() && cs.Config.Finished != nil {
+		cs.Config.Finished(c, cs.table.duration(c, time.Now()))
 	}
 }
 
@@ -348,17 +356,17 @@ func (cs *Calls) announce(c Call) {
 
 // deliver sends a call's state to both parties' local devices, unless they already have it.
 func (cs *Calls) deliver(c Call) {
-	if !cs.Hub.Expects(c.From) && !cs.Hub.Expects(c.To) {
+	if !cs.Hub.Expects(c.From) && !cs.Hub.Expects(c.To) && !c.Backend { // see watchPending
 		return
 	}
 	cs.table.mu.Lock()
 	shown, first := cs.table.announced(c.ID)
 	updates := cs.table.record(c, time.Now())
-	if (first || len(updates) > 0) && !c.State.Finished() {
+	if (first || len(updates) > 0) && !c.State.Finished() && !c.Pending() {
 		cs.noteBystanders(c)
 	}
 	if first && len(updates) == 0 {
-		cs.notify(c, shown...)
+		cs.notify(cs.table.calls[c.ID].call, shown...)
 	}
 	for _, step := range updates {
 		cs.notify(step)
@@ -376,9 +384,12 @@ const noticeCall wire.Notice[Result] = "call"
 // preserves order.
 func (cs *Calls) notify(c Call, except ...*online.Client) {
 	for _, user := range []string{c.From, c.To} {
+		if !c.isShownTo(user) || c.Backend && user == c.From && c.State == Accepted { // see stateFor
+			continue
+		}
 		for _, client := range cs.Hub.Of(user) {
 			if !slices.Contains(except, client) {
-				client.Send(online.NoSender, noticeCall.Frame(Result{objectFor(client, c)}))
+				client.Send(online.NoSender, noticeCall.Frame(Result{cs.objectFor(client, c)}))
 			}
 		}
 	}
@@ -405,7 +416,9 @@ func (cs *Calls) Begin(ctx context.Context, to *online.Client, reply func([]Obje
 	cs.table.markShown(to)
 	objects := []Object{}
 	for _, c := range cs.table.ofUser(to.User, now) {
-		objects = append(objects, objectFor(to, c))
+		if c.isShownTo(to.User) {
+			objects = append(objects, cs.objectFor(to, c))
+		}
 	}
 	reply(objects)
 }

@@ -97,14 +97,15 @@ func (m *MemoryStore) Transition(_ context.Context, c Call, to State) (Call, boo
 	switch {
 	case known == nil:
 		return Call{}, false, ErrNoCall
-	case known.State != c.State:
+	case known.State != c.State, to == Ringing && !known.Pending():
 		return known.Call, false, nil
-	case to == Accepted && (m.isInCall(c.From) || m.isInCall(c.To)):
+	case !to.Finished() && (m.isInCall(c.From) || m.isInCall(c.To)):
 		return known.Call, false, ErrBusy
 	}
-	if known.State = to; to == Accepted {
-		known.AnsweredBy = c.AnsweredBy
+	if !to.Finished() {
+		known.Call = c
 	}
+	known.State = to
 	known.expiresAt = m.expiryOf(known.Call, now)
 	if to.Finished() {
 		m.finish(known)

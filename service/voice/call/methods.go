@@ -87,6 +87,10 @@ func (cs *Calls) refuse(ctx context.Context, c caller.Caller, in callParams) err
 	if err == nil && cs.Refused != nil {
 		cs.Refused(c, missed)
 	}
+	return doNotDisturb()
+}
+
+func doNotDisturb() error {
 	e := wire.Busy.Error("this user's status is do not disturb")
 	e.Data.DoNotDisturb = true
 	return e

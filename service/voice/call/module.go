@@ -20,6 +20,8 @@ func (cs *Calls) Module() module.Module {
 			caller.ServeInline[Result]("call", policy.Call, cs.callUser, wire.NeedsConnection),
 			caller.ServeInline[Result]("answer", policy.Attend, cs.answerCall, wire.NeedsConnection),
 			caller.ServeInline[Result]("hangup", policy.Attend, cs.hangUp, wire.NeedsConnection),
+			caller.Serve[Result]("create_call", policy.ManageCalls, cs.createCall),
+			caller.Serve[Result]("end_call", policy.ManageCalls, cs.endCall),
 		},
 		Notifications: []wire.NotificationSpec{noticeCall.Spec()},
 		Hooks: module.Hooks{

@@ -145,24 +145,39 @@ func (cs *Calls) handleAccepted(_ context.Context, _ node.Process, user string) 
 
 // calleeInfo is a user who can be called.
 type calleeInfo struct {
-	name  string
-	local bool // connected to this node
+	name      string
+	local     bool // connected to this node
+	connected bool // to any node
+	offline   bool // see [Call.Offline]
 }
+
+// locate is like reach, but also finds an offline user whom the backend rings.
+func (cs *Calls) locate(ctx context.Context, user string) (calleeInfo, error) {
+	callee, err := cs.reach(ctx, user)
+	if !callee.connected && cs.BackendRings != nil && cs.sharesCalls() {
+		if name, rings := cs.BackendRings(ctx, user); rings {
+			return calleeInfo{name: name, local: cs.Hub.Nodes.IsStandalone(), offline: true}, nil
+		}
+	}
+	return callee, err
+}
+
+// sharesCalls reports whether a user who connects later finds a call, on whichever node.
+func (cs *Calls) sharesCalls() bool { return cs.table.shared != nil || cs.Hub.Nodes.IsStandalone() }
 
 // reach finds a user who is connected to any node or reachable by push notification. The error is a protocol error.
 func (cs *Calls) reach(ctx context.Context, user string) (calleeInfo, error) {
 	if devices := cs.Hub.Of(user); len(devices) > 0 {
-		return calleeInfo{name: devices[0].Identify().User.Name, local: true}, nil
+		return calleeInfo{name: devices[0].Identify().User.Name, local: true, connected: true}, nil
 	}
 	response, found := cs.findUser(ctx, reachRequest{User: user}, func(r reachResponse) bool { return r.Devices > 0 })
 	if !found {
-		// A user who opens the app from the notification finds the call only if all nodes share it.
-		if cs.Reachable != nil && (cs.table.shared != nil || cs.Hub.Nodes.IsStandalone()) {
+		if cs.Reachable != nil && cs.sharesCalls() {
 			if name, reachable := cs.Reachable(ctx, user); reachable {
 				return calleeInfo{name: name, local: cs.Hub.Nodes.IsStandalone()}, nil
 			}
 		}
 		return calleeInfo{}, wire.Offline.Error("the user is not connected")
 	}
-	return calleeInfo{name: response.Name}, nil
+	return calleeInfo{name: response.Name, connected: true}, nil
 }

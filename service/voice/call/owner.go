@@ -12,8 +12,8 @@ import (
 )
 
 // objectFor returns a call as one session of its parties sees it.
-func objectFor(to *online.Client, c Call) Object {
-	o, owner := toObject(c), c.ownerFor(to.User)
+func (cs *Calls) objectFor(to *online.Client, c Call) Object {
+	o, owner := cs.resultFor(to.User, c).Call, c.ownerFor(to.User)
 	o.Elsewhere = owner != "" && owner != to.Lineage
 	return o
 }
@@ -28,9 +28,11 @@ func (cs *Calls) Admit(ctx context.Context, who *online.Client, room string, tak
 		return wire.Unavailable("call state is temporarily unavailable")
 	case err != nil && !errors.Is(err, ErrNoCall):
 		return err
-	case err != nil, !c.Involves(who.User), c.State.Finished():
+	case err != nil, !c.isShownTo(who.User), c.State.Finished():
 		return wire.NotFound("no such call")
-	case !objectFor(who, c).Elsewhere, who.Seat.Room() == room:
+	case c.Pending():
+		return wire.Conflict("answer the call first")
+	case !cs.objectFor(who, c).Elsewhere, who.Seat.Room() == room:
 		return nil
 	case takeOver:
 		cs.table.dropBystander(c.ID, who.Lineage)

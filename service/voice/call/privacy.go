@@ -23,11 +23,11 @@ func (cs *Calls) EndUnwanted(user string, hasBlocked func(user, other string) bo
 		switch {
 		case hasBlocked(c.From, c.To) || hasBlocked(c.To, c.From):
 			cs.Tasks.Go(func() {
-				if _, err := cs.HangUp(cs.ctx, user, c.ID); err != nil {
+				if _, err := cs.endAs(cs.ctx, user, c); err != nil {
 					cs.Log.Debug("failed to end a call after a block", "err", err) // usually, another node has ended it
 				}
 			})
-		case doNotDisturb && c.To == user && c.State == Ringing:
+		case doNotDisturb && (c.To == user || c.Pending()) && c.State == Ringing:
 			cs.Tasks.Go(func() {
 				if _, _, err := cs.transition(cs.ctx, c, Missed); err != nil {
 					cs.Log.Debug("failed to stop a call from ringing", "err", err) // it will time out
@@ -71,19 +71,21 @@ func (cs *Calls) recheckLoop() {
 			continue
 		}
 		for _, client := range cs.Hub.All() {
-			ringing := cs.table.ringingFrom(client.User)
-			// Another of the user's connections may have a token with more rights.
-			if len(ringing) == 0 || cs.mayCall(client) || slices.ContainsFunc(cs.Hub.Of(client.User), cs.mayCall) {
-				continue
-			}
-			for _, c := range ringing {
-				cs.cancel(c)
+			for _, c := range cs.table.ringingFrom(client.User) {
+				may := func(by *online.Client) bool { return cs.mayPlace(by, c) }
+				// Another of the user's connections may have a token with more rights.
+				if !may(client) && !slices.ContainsFunc(cs.Hub.Of(client.User), may) {
+					cs.cancel(c)
+				}
 			}
 		}
 	}
 }
 
-func (cs *Calls) mayCall(c *online.Client) bool {
-	who := caller.Viewer{Identity: c.Identify(), Network: c.Network}
-	return cs.Access.Check(who, nil, policy.Call, caller.Target{}) == nil
+func (cs *Calls) mayPlace(by *online.Client, c Call) bool {
+	if c.Backend { // it needs no grant of the user's token
+		return !cs.Access.IsRestricted(c.From)
+	}
+	who := caller.Viewer{Identity: by.Identify(), Network: by.Network}
+	return who.Grants.MayContact(c.To) && cs.Access.Check(who, nil, policy.Call, caller.Target{}) == nil
 }

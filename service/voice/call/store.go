@@ -48,6 +48,14 @@ type Call struct {
 	// PlacedBy and AnsweredBy are the lineages of the parties' sessions (online.Client). They are empty if a node of an
 	// earlier release has handled that step.
 	PlacedBy, AnsweredBy string
+	// AnsweredAt is when the call was accepted, in Unix milliseconds. It is 0 before, and with an earlier release.
+	AnsweredAt int64
+	// Backend means that an API key has started the call; see [Call.Pending].
+	Backend bool
+	// Offline means that the user for whom it rings had no connection, and is rung by the backend.
+	Offline bool
+	// EndedBy is the user or API key that has finished the call, if one has. It is not stored.
+	EndedBy string
 }
 
 // ownerFor returns the lineage of the session that has the call for one of its parties, or "" if none has.
@@ -56,6 +64,14 @@ func (c Call) ownerFor(user string) string {
 		return c.PlacedBy
 	}
 	return c.AnsweredBy
+}
+
+// Duration returns the time since the call was accepted, or 0 if that is unknown.
+func (c Call) Duration(now time.Time) time.Duration {
+	if c.AnsweredAt == 0 {
+		return 0
+	}
+	return max(0, now.Sub(time.UnixMilli(c.AnsweredAt)))
 }
 
 // Involves reports whether the user is a party to the call.
@@ -76,9 +92,9 @@ type Store interface {
 	//   - ErrFull: the store is full, or the caller's network has used its quota
 	Create(ctx context.Context, c Call) error
 	// Transition changes a call's state if it is still in c's state (compare-and-set). It returns the current call and
-	// whether it changed. Of concurrent transitions from one state, on any nodes, exactly one succeeds. Accepting stores
-	// c.AnsweredBy, and fails with ErrBusy if either party is in another accepted call. An unknown call yields
-	// ErrNoCall.
+	// whether it changed. Of concurrent transitions from one state, on any nodes, exactly one succeeds. A transition to
+	// Ringing places a pending call, and succeeds only while that is pending. Placing and accepting store c, and fail with
+	// ErrBusy if either party is in another accepted call. An unknown call yields ErrNoCall.
 	Transition(ctx context.Context, c Call, to State) (current Call, changed bool, err error)
 	// Renew extends an accepted call by Limits.Lease while one party is connected, restoring it if the store has lost
 	// it. It returns the current call, which may have finished.

@@ -136,7 +136,8 @@ func progress(s State) int {
 // evicts the oldest finished call, or drops the new call if none has finished. The caller holds the lock.
 func (t *table) record(c Call, now time.Time) (updates []Call) {
 	known := t.calls[c.ID]
-	if known != nil && progress(c.State) <= progress(known.call.State) {
+	placed := known != nil && known.call.Pending() && known.call.State == Ringing && !c.Pending()
+	if known != nil && !placed && progress(c.State) <= progress(known.call.State) {
 		return nil
 	}
 	if known == nil && len(t.calls) >= maxKnownCalls {
@@ -145,6 +146,11 @@ func (t *table) record(c Call, now time.Time) (updates []Call) {
 		}
 		t.remove(t.finished.Front().Value.(*knownCall))
 	}
+	if placed && c.State != Ringing { // the event of its placing is late or lost
+		between := c
+		between.State = Ringing
+		updates = append(updates, between)
+	}
 	if known != nil && known.call.State == Ringing && c.State == Ended {
 		// Only accepted calls can end, so the Accepted event is late or lost.
 		between := c
@@ -152,7 +158,7 @@ func (t *table) record(c Call, now time.Time) (updates []Call) {
 		updates = append(updates, between)
 	}
 	if known != nil {
-		c.State = c.State.after(known.call.State)
+		c.State, c.PlacedBy = c.State.after(known.call.State), cmp.Or(c.PlacedBy, known.call.PlacedBy)
 		t.remove(known)
 	}
 	noted := &knownCall{call: c, due: now.Add(t.renewInterval)}
@@ -166,8 +172,8 @@ func (t *table) record(c Call, now time.Time) (updates []Call) {
 	case c.State.Finished():
 		noted.due = now.Add(FinishedRetention)
 	case c.State == Ringing:
-		// Capped at ringTimeout, in case the clock of the caller's node is wrong.
-		noted.ringsUntil = now.Add(min(c.Expires.Sub(now), ringTimeout))
+		// Capped, in case the clock of the caller's node is wrong.
+		noted.ringsUntil = now.Add(min(c.Expires.Sub(now), c.ringTime()))
 		noted.due = earlier(now.Add(watchInterval), noted.ringsUntil)
 	}
 	t.add(noted)
@@ -212,14 +218,14 @@ func (t *table) schedule(known *knownCall, due time.Time) {
 	heap.Fix(&t.timers, known.index)
 }
 
-// duration returns the time since a call was accepted, or 0 if unknown.
-func (t *table) duration(id string, now time.Time) time.Duration {
+// duration returns the time since a call was accepted, or 0 if unknown. It prefers this node's clock.
+func (t *table) duration(c Call, now time.Time) time.Duration {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if known := t.calls[id]; known != nil && !known.accepted.IsZero() {
+	if known := t.calls[c.ID]; known != nil && !known.accepted.IsZero() {
 		return now.Sub(known.accepted)
 	}
-	return 0
+	return c.Duration(now)
 }
 
 // recordFound records a call read from the store when a device connected, and returns the states to send to the user's
@@ -277,12 +283,12 @@ func (t *table) ofUser(user string, now time.Time) []Call {
 	return calls
 }
 
-// ringingFrom returns a user's outgoing ringing calls.
+// ringingFrom returns the ringing calls that a user has placed.
 func (t *table) ringingFrom(user string) []Call {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return slices.DeleteFunc(t.ofUser(user, time.Now()), func(c Call) bool {
-		return c.From != user || c.State != Ringing
+		return c.From != user || c.State != Ringing || c.Pending()
 	})
 }
 
@@ -392,7 +398,7 @@ func (t *table) renewInStore(ctx context.Context, c Call) (Call, error) {
 	current, err := t.shared.Renew(ctx, c)
 	if err == nil && current.State == Ringing {
 		// A Create that timed out has taken effect, or a failover of the store has lost the answer.
-		current.AnsweredBy = c.AnsweredBy
+		current.PlacedBy, current.AnsweredBy, current.AnsweredAt = c.PlacedBy, c.AnsweredBy, c.AnsweredAt
 		current, _, err = t.shared.Transition(ctx, current, Accepted)
 	}
 	if err != nil {

@@ -38,6 +38,8 @@ func (cs *Calls) handleDue(known knownCall) {
 	switch {
 	case known.unreported:
 		cs.report(c)
+	case c.Pending() && c.State == Ringing:
+		cs.watchPending(known)
 	case c.State.Finished(), !cs.Hub.Expects(c.From) && !cs.Hub.Expects(c.To):
 		cs.table.forget(c.ID)
 	case c.State == Accepted:
@@ -77,7 +79,7 @@ func (cs *Calls) watchParties(c Call) {
 	})
 }
 
-// miss ends a call that has rung for ringTimeout.
+// miss ends a call that has rung until its timeout.
 func (cs *Calls) miss(c Call) {
 	current, _, err := cs.transition(cs.ctx, c, Missed)
 	switch {

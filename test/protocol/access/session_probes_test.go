@@ -59,6 +59,13 @@ func sessionProbes() []probe {
 		{name: "answer", params: `"call":"unknown","accept":true`, right: always, passes: 404},
 		{name: "hangup", params: `"call":"unknown"`, right: always, passes: 404},
 		{
+			name:   "create_call",
+			params: `"from":"away","to":"absent","media":"audio"`,
+			right:  may(kinds(apiKey), 0),
+			passes: 480,
+		},
+		{name: "end_call", params: `"call":"unknown"`, right: may(kinds(apiKey), 0), passes: 404},
+		{
 			name:   "aside",
 			params: `"to":["$peer"],"offer":$offer`,
 			right:  may(speaking.who.and(whisperers), speaking.stoppedBy|block),

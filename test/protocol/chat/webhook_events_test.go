@@ -36,12 +36,16 @@ type event struct {
 	Type      string
 	Timestamp time.Time
 	Data      struct {
-		Room        string
-		Reason      string
-		State       string
-		Participant struct{ User string }
-		Automatic   bool
-		Message     struct {
+		Room                string
+		Reason              string
+		State               string
+		User, EndedBy       string
+		Pending             bool
+		Duration, ExpiresAt int64
+		Call                struct{ ID string }
+		Participant         struct{ User string }
+		Automatic           bool
+		Message             struct {
 			Text string
 			Seq  int
 			User struct{ ID string }

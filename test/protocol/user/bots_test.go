@@ -102,3 +102,14 @@ func TestCommandsReachABotOnAnotherNode(t *testing.T) {
 	wait.Until(t, "the bot is offline",
 		func() bool { return client.Code(ada.Press(t.Context(), direct.ID, answer.Seq, "/roll 1d6")) == 480 })
 }
+
+func TestCallMarksItsBot(t *testing.T) {
+	t.Parallel()
+	s, owner := owned(t)
+	bot := s.Connect(t, client.ConnectParams{Token: owner.MustMakeBot("Agent").Token})
+	c := bot.MustAccept(owner.MustRing(bot.User(), "audio").ID)
+	require.Equal(t, []bool{false, true}, []bool{c.FromBot, c.ToBot})
+	owner.MustHangUp(c.ID)
+	c = bot.MustRing(owner.User(), "audio")
+	require.Equal(t, []bool{true, false}, []bool{c.FromBot, c.ToBot})
+}

@@ -17,6 +17,8 @@ import (
 	"hubbub/signaling/client"
 	"hubbub/test/inprocess"
 	"hubbub/test/pushservice"
+	"hubbub/test/scenario"
+	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
 
@@ -425,4 +427,27 @@ func TestBlockAndDoNotDisturbSuppressPushes(t *testing.T) {
 	last := ada.MustOpenConversation(client.OpenParams{User: ben})
 	ada.MustPost(last.ID, "the last")
 	require.Equal(t, map[string]push{onPhone: {Conversation: last.ID, Seq: 1}}, h.next(1))
+}
+
+func TestBackendCallIsPushedToEachPartyInTurn(t *testing.T) {
+	t.Parallel()
+	service := pushservice.New(t, nil)
+	h := &pushServer{push: service, accountServer: serve(t, func(cfg *server.Config) {
+		scenario.TokensAndGuests(cfg)
+		cfg.AllowRequestsTo, cfg.Unlimited = []string{service.Host()}, true
+	})}
+	ada := h.ada()
+	bens, ben := h.member(ada, "ben")
+	cems, cem := h.member(ada, "cem")
+	onBens, onCems := h.subscribe(bens), h.subscribe(cems)
+	key := h.HTTPClient("")
+	key.Key = testclient.TestKey.Flag()
+	call, err := key.CreateCall(t.Context(), ben, cem, "audio")
+	require.NoError(t, err)
+	require.Equal(t, map[string]push{onBens: {Call: call.ID, ExpiresAt: call.ExpiresAt}}, h.next(1))
+	var placed client.CallEvent
+	bens.connect(client.ConnectParams{}).MustCall("answer", object{"call": call.ID, "accept": true}, &placed)
+	require.Equal(t, map[string]push{
+		onBens: {Call: call.ID, Over: "accepted"}, onCems: {Call: call.ID, ExpiresAt: placed.Call.ExpiresAt},
+	}, h.next(2))
 }

@@ -289,6 +289,12 @@ export interface Call {
    * room.
    */
   readonly elsewhere?: true;
+  /** `from` is a bot. Do not expect end-to-end encryption. */
+  readonly fromBot?: true;
+  /** `to` is a bot. Do not expect end-to-end encryption. */
+  readonly toBot?: true;
+  /** Started with `create_call`. Each party gets it as a call from the other. */
+  readonly backend?: true;
 }
 
 /** A finished call in a conversation. */
@@ -2556,6 +2562,26 @@ export interface WebhookCall {
   readonly to: User;
   readonly media: "audio" | "video";
   readonly state: "ringing" | "accepted" | "declined" | "cancelled" | "missed" | "ended";
+  /** Started with `create_call`. */
+  readonly backend?: true;
+  /** With `backend`: `from` has not answered, so `to` has not been rung. */
+  readonly pending?: true;
+  /**
+   * With a final state: the party, or `key:ID`, who caused it. Absent after a timeout or a lost
+   * connection.
+   */
+  readonly endedBy?: string;
+  /** With `ended`: milliseconds since it was accepted, if known. */
+  readonly duration?: number;
+}
+
+/** A user to ring by other means. */
+export interface WebhookCallOffline {
+  /** The user ID of the party to ring. */
+  readonly user: string;
+  /** When it stops ringing, in Unix milliseconds. */
+  readonly expiresAt: number;
+  readonly call: WebhookCall;
 }
 
 /** The user who was deleted. */
@@ -3141,6 +3167,25 @@ export interface Methods {
   };
   /** Ends a call, or cancels it while it rings. */
   readonly hangup: {
+    readonly params: {
+      /** The call's id. */
+      readonly call: string;
+    };
+    readonly result: CallResult;
+  };
+  /** Starts a call between two users. Both have to answer it: first `from`, then `to`. */
+  readonly create_call: {
+    readonly params: {
+      /** The user ID of the party who is rung first. */
+      readonly from: string;
+      /** The user ID of the party who is rung once `from` has answered. */
+      readonly to: string;
+      readonly media: "audio" | "video";
+    };
+    readonly result: CallResult;
+  };
+  /** Ends any user's call, or cancels it while it rings. */
+  readonly end_call: {
     readonly params: {
       /** The call's id. */
       readonly call: string;

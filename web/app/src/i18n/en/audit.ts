@@ -33,6 +33,8 @@ export const audit = {
     "user.unbanned": "{actor} unbanned {target} from the server",
     "user.timeout": "{actor} timed out {target} for {duration}",
     "user.timeout:removed": "{actor} removed the timeout of {target}",
+    "user.call_started": "{actor} started a call to {target}",
+    "user.call_ended": "{actor} ended a call to {target}",
     "user.erased": "{actor} erased the data of {target}",
     "user.exported": "{actor} exported the data of {target}",
     "link.created": "{actor} created an invite link",

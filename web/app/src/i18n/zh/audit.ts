@@ -31,6 +31,8 @@ export const audit: typeof en = {
     "user.unbanned": "{actor} 解除了对 {target} 的服务器封禁",
     "user.timeout": "{actor} 将 {target} 禁言 {duration}",
     "user.timeout:removed": "{actor} 解除了 {target} 的禁言",
+    "user.call_started": "{actor} 发起了对 {target} 的通话",
+    "user.call_ended": "{actor} 结束了对 {target} 的通话",
     "user.erased": "{actor} 清除了 {target} 的数据",
     "user.exported": "{actor} 导出了 {target} 的数据",
     "link.created": "{actor} 创建了邀请链接",
