@@ -1,6 +1,6 @@
 import { expectAccessible } from "../src/accessible.ts";
 import { expect, test } from "../src/fixtures.ts";
-import { House } from "../src/house.ts";
+import { ask, House } from "../src/house.ts";
 import { serverMenu } from "../src/server-menu.ts";
 
 test.use({ serverOptions: { flags: ["--limits=off"] } });
@@ -72,4 +72,46 @@ test("a bot created in the web app responds to a command and a button, and goes 
   await ada.page.keyboard.press("Escape");
   await answer.getByTestId("bot-button").click();
   await expect(ada.get("toast")).toContainText("Dice (bot) is offline");
+});
+
+/** Connects a bot that writes to a user. It answers a call without encryption when `answerCall` is dispatched. */
+async function awaitCalls({ token, user }: { token: string; user: string }): Promise<void> {
+  const socket = new WebSocket(`${location.origin.replace("http", "ws")}/v1/signal`, "hubbub.v1");
+  const send = (method: string, params: object) =>
+    socket.send(JSON.stringify({ jsonrpc: "2.0", id: method, method, params }));
+  await new Promise((resolve) => (socket.onopen = resolve));
+  send("connect", { token });
+  send("whisper", { to: user, text: "Call me" });
+  socket.onmessage = ({ data }) => {
+    const { params } = JSON.parse(data as string) as { params?: { call?: { id: string; room: string } } };
+    const call = params?.call;
+    if (!call) return;
+    socket.onmessage = null;
+    addEventListener("answerCall", () => {
+      send("answer", { call: call.id, accept: true });
+      send("join", { room: call.room });
+    });
+  };
+}
+
+test("a call with a bot shows as not encrypted before it starts", async ({ person, server }) => {
+  const ada = await person("Ada", { viewport: { width: 1280, height: 800 } });
+  await new House(server).settle(ada);
+  const [made] = (await ask(ada.page, [["make_bot", { name: "Agent" }]])) as [
+    { token: string; bot: { maker: string } },
+  ];
+  const program = await person("Program");
+  await program.page.goto(server.url);
+  await program.page.evaluate(awaitCalls, { token: made.token, user: made.bot.maker });
+  await ada.page.getByRole("navigation").getByText("Agent").first().click();
+
+  await expect(ada.get("conversation-call-video")).toHaveCount(0);
+  await ada.get("conversation-call").click();
+  await expect(ada.get("confirm-dialog")).toContainText("isn’t end-to-end encrypted");
+  await ada.get("confirm").click();
+  await expect(ada.get("outgoing-call")).toContainText("Ringing");
+  await expect(ada.get("call-unencrypted")).toBeVisible();
+  await expectAccessible(ada.page);
+  await program.page.evaluate(() => dispatchEvent(new Event("answerCall")));
+  await expect(ada.get("encryption")).toHaveAttribute("data-state", "off");
 });

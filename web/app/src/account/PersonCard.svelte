@@ -88,17 +88,17 @@
         <Icon name="chat" size={19} />
         {t.home.start}
       </button>
+      <button
+        type="button"
+        class="button round"
+        title={t.call.audio}
+        aria-label={t.call.callName(name)}
+        disabled={calls.busy}
+        onclick={() => call("audio")}
+      >
+        <Icon name="phone" size={20} />
+      </button>
       {#if !known?.bot}
-        <button
-          type="button"
-          class="button round"
-          title={t.call.audio}
-          aria-label={t.call.callName(name)}
-          disabled={calls.busy}
-          onclick={() => call("audio")}
-        >
-          <Icon name="phone" size={20} />
-        </button>
         <button
           type="button"
           class="button round"

@@ -28,6 +28,7 @@
   testid="incoming-call"
   words={accepting ? t.connecting : t[call.media]}
   ringing={!accepting}
+  withBot={call.fromBot === true}
   leaving={t.leavesRoom}
 >
   {#if previewed}

@@ -20,6 +20,7 @@
   testid="outgoing-call"
   words={rings ? t.ringing : t[media]}
   ringing={rings}
+  withBot={Boolean(calls.outgoing?.call?.toBot ?? users.of(person.id)?.bot)}
   leaving={t.willLeaveRoom}
 >
   {#if media === "video"}<CameraPreview />{/if}

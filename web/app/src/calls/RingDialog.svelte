@@ -14,15 +14,17 @@
     /** The status text. */
     words: string;
     ringing: boolean;
+    /** A call with a bot is not end-to-end encrypted. */
+    withBot: boolean;
     /** The warning that the call leaves the current room. */
     leaving: (room: string) => string;
     /** The camera preview and device settings. */
     children?: Snippet;
     buttons: Snippet;
   }
-  let { person, media, title, testid, words, ringing, leaving, children, buttons }: Props = $props();
+  let { person, media, title, testid, words, ringing, withBot, leaving, children, buttons }: Props = $props();
   const navigation = useNavigation();
-  const { titles } = usePage();
+  const { language, titles } = usePage();
   const { tabs } = useRooms();
   const room = $derived(navigation.room || (tabs.otherRoom ?? ""));
 </script>
@@ -33,6 +35,7 @@
   {#snippet head()}<Avatar {person} size="min(104px, 17dvh)" {ringing} />{/snippet}
   <div class="words" aria-live="polite">
     <p>{words}</p>
+    {#if withBot}<p class="hint" data-testid="call-unencrypted">{language.t.encryption.callIsOff}</p>{/if}
     {#if room && !isCallRoom(room)}<p class="hint">{leaving(titles.of(room))}</p>{/if}
   </div>
   {@render children?.()}

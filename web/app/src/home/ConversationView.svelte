@@ -60,7 +60,7 @@
     {#snippet tools()}
       {#if chat}<PinsButton {chat} />{/if}
       {#if conversation?.kind === "group"}<PeopleButton />{/if}
-      {#if single && !people.of(single.id)?.bot}
+      {#if single}
         <button
           type="button"
           class="icon-button"
@@ -72,6 +72,8 @@
         >
           <Icon name="phone" />
         </button>
+      {/if}
+      {#if single && !people.of(single.id)?.bot}
         <button
           type="button"
           class="icon-button"

@@ -1,7 +1,7 @@
 <script lang="ts">
   import type { Conversation } from "@hubbub/client";
   import { openPerson } from "../state/app/global-dialogs.svelte";
-  import { useCalls, useConnection, useHome, usePage, usePeople } from "../state/context";
+  import { useCalls, useConnection, useHome, usePage } from "../state/context";
   import { useLists } from "../state/home/lists.svelte";
   import type { MenuAnchor } from "../ui/context-menu";
   import ContextMenu from "../ui/ContextMenu.svelte";
@@ -15,7 +15,6 @@
   const home = useHome();
   const lists = useLists();
   const calls = useCalls();
-  const people = usePeople();
   const connection = useConnection();
   const t = $derived(page.language.t);
   const others = $derived(conversation.people.filter(({ id }) => id !== home.account?.id));
@@ -42,11 +41,9 @@
     <MenuItem icon="person" testid="menu-profile" onclick={() => openPerson(person, at.element)}>
       {t.sidebar.profile}
     </MenuItem>
-    {#if !people.of(person.id)?.bot}
-      <MenuItem icon="phone" disabled={calls.busy} onclick={() => void calls.place(person, "audio")}>
-        {t.call.call}
-      </MenuItem>
-    {/if}
+    <MenuItem icon="phone" disabled={calls.busy} onclick={() => void calls.place(person, "audio")}>
+      {t.call.call}
+    </MenuItem>
   {/if}
   <hr />
   <NotifyMenuItems {conversation} />

@@ -29,7 +29,7 @@
   let nextPollAt = 0;
   let visible = $state(document.visibilityState === "visible");
   const name = $derived(page.name);
-  /** Callable users; bots are excluded. */
+  /** The other people, without bots. */
   const others = $derived((people ?? []).filter(({ id }) => id !== connection.user?.id && !known.of(id)?.bot));
 
   async function poll() {

@@ -256,12 +256,14 @@
         {/if}
       {/if}
       <div class="group">
-        {#if reachable && permissions.mayCall && !people.of(person.user)?.bot}
+        {#if reachable && permissions.mayCall}
           <div class="pair">
             <MenuItem icon="phone" testid="person-call" onclick={() => call("audio")}>{language.t.call.call}</MenuItem>
-            <MenuItem icon="video" testid="person-call-video" onclick={() => call("video")}>
-              {language.t.call.video}
-            </MenuItem>
+            {#if !people.of(person.user)?.bot}
+              <MenuItem icon="video" testid="person-call-video" onclick={() => call("video")}>
+                {language.t.call.video}
+              </MenuItem>
+            {/if}
           </div>
         {/if}
         {#if phone && permissions.mayModerate}

@@ -40,7 +40,11 @@ export class Page {
   readonly dialog = $state<{ open: Dialog | null }>({ open: null });
 
   /** Users' names as plain text, for state classes. The app replaces it by its `People`. */
-  labels: Pick<People, "label" | "loaded"> = { label: ({ name }) => name, loaded: () => Promise.resolve() };
+  labels: Pick<People, "label" | "loaded" | "of"> = {
+    label: ({ name }) => name,
+    loaded: () => Promise.resolve(),
+    of: () => undefined,
+  };
 
   /** The signed-in account's name; empty for guests. */
   accountName = $state("");

@@ -100,6 +100,8 @@ export class Calls {
   }
 
   async place(person: User, media: CallMedia = "audio"): Promise<void> {
+    // A bot may answer before the user has read what the ringing dialog says.
+    if (this.#page.labels.of(person.id)?.bot && !(await this.#confirmUnencrypted(person))) return;
     if (this.outgoing || this.current || this.accepting) return;
     this.outgoing = { person, media };
     this.#shelveOutcome();
@@ -129,6 +131,13 @@ export class Calls {
       }
       if (this.outgoing?.person === person) this.#end(reasonOf(error), person, media);
     }
+  }
+
+  #confirmUnencrypted(person: User): Promise<boolean> {
+    const { confirmation, labels, language } = this.#page;
+    const { call, encryption } = language.t;
+    const text = encryption.sentences(encryption.callIsOff, encryption.callOff);
+    return confirmation.ask({ title: call.callName(labels.label(person)), text, yes: call.call });
   }
 
   cancel(): void {
