@@ -20,7 +20,7 @@ const REPORTED_AFTER = 3;
 
 const NOT_STARTED =
   "Hubbub's encryption worker did not start. Check the network and the worker-src of the Content Security Policy. " +
-  "If your bundler emits no worker file, as esbuild, build @hubbub/client/worker separately and set encryptionWorker.";
+  "If your bundler emits no worker file, allow blob: there, or build @hubbub/client/worker and set encryptionWorker.";
 
 /** Installs the transforms of one RTCPeerConnection. Call it when a transceiver is created, before any frame flows. */
 export interface ConnectionCipher {
