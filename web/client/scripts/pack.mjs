@@ -2,9 +2,8 @@
 import { appendFile, copyFile, readFile, writeFile } from "node:fs/promises";
 
 const root = new URL("../", import.meta.url);
-const { name, version, description, license, type, sideEffects, exports } = JSON.parse(
-  await readFile(new URL("package.json", root), "utf8"),
-);
+const { name, version, description, license, type, sideEffects, exports, peerDependencies, peerDependenciesMeta } =
+  JSON.parse(await readFile(new URL("package.json", root), "utf8"));
 const built = (source, ending) => source.replace(/^\.\/src\/(.*)\.ts$/u, `./$1${ending}`);
 const published = {
   name,
@@ -12,6 +11,8 @@ const published = {
   description,
   license,
   type,
+  peerDependencies,
+  peerDependenciesMeta,
   sideEffects: [...sideEffects.map((source) => built(source, ".js")), "./hubbub-room.js"],
   exports: {
     ...Object.fromEntries(
@@ -31,4 +32,5 @@ await appendFile(new URL("dist/element/index.d.ts", root), 'import "./jsx.js";\n
 const readme = await readFile(new URL("README.md", root), "utf8");
 await writeFile(new URL("dist/README.md", root), readme.replace(/\[([^\]]+)\]\((?!https?:|#)[^)]*\)/gu, "$1"));
 await copyFile(new URL("../../LICENSE", root), new URL("dist/LICENSE", root));
+await import("./packaged-worker.mjs");
 await import("./notices.mjs");

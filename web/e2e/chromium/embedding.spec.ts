@@ -1,7 +1,3 @@
-import { execFile } from "node:child_process";
-import { mkdir, writeFile } from "node:fs/promises";
-import { fileURLToPath } from "node:url";
-import { promisify } from "node:util";
 import type { HubbubRoom } from "@hubbub/client/room";
 import type { JSHandle } from "@playwright/test";
 import { accessToken, API_KEY } from "../src/access-token.ts";
@@ -416,69 +412,6 @@ test("users sign in within a cross-site frame, and stay signed in", async ({ per
   await expect(frame.getByTestId("home")).toBeVisible();
 });
 
-test("the package provides the element as a module and as a single file", async ({ person }, info) => {
-  const web = fileURLToPath(new URL("../..", import.meta.url));
-  const run = promisify(execFile);
-  const folder = info.outputPath("package");
-  await run("npm", ["run", "build", "-w", "client"], { cwd: web });
-  await run("mkdir", ["-p", folder]);
-  const { stdout } = await run("npm", ["pack", "--silent", "--pack-destination", folder, "./client/dist"], {
-    cwd: web,
-  });
-  await run("tar", ["-xzf", stdout.trim()], { cwd: folder });
-  await test.step("its types compile without React, and declare the element where React's types are", async () => {
-    const check = () =>
-      run(
-        `${web}/node_modules/.bin/tsc`,
-        ["--ignoreConfig", "--noEmit", "--strict", "--skipLibCheck", "false", "page.ts"],
-        { cwd: folder },
-      );
-    await writeFile(
-      `${folder}/page.ts`,
-      'import "./package/element/index.js"; document.querySelector("hubbub-room")!.muted = true;',
-    );
-    await check();
-    await mkdir(`${folder}/node_modules/@types/react`, { recursive: true });
-    await writeFile(`${folder}/node_modules/@types/react/package.json`, "{}");
-    await writeFile(
-      `${folder}/node_modules/@types/react/index.d.ts`,
-      `export = React; declare namespace React {
-      interface HTMLAttributes<T> { id?: string } type DetailedHTMLProps<E, T> = E; namespace JSX { interface IntrinsicElements {} } }`,
-    );
-    await writeFile(
-      `${folder}/page.ts`,
-      `import "./package/element/index.js"; import type { JSX } from "react";
-      export const props: JSX.IntrinsicElements["hubbub-room"] = { id: "voice", room: "tea", onpeople: ({ detail }) => detail.length };`,
-    );
-    await check();
-  });
-  const shop = await Site.start(`${folder}/package`);
-  const own = await Server.start({ flags: [`--origin=${shop.origin}`] });
-  try {
-    const scripts = [
-      '<script type="module">import "/element/index.js";</script>',
-      '<script type="module" src="/hubbub-room.js"></script>',
-    ];
-    const people = await Promise.all(
-      scripts.map(async (script, i) => {
-        const one = await person(["Ada", "Ben"][i]!, { origin: shop.origin });
-        one.watch.allow(new RegExp(`^request to another host: \\w+://${new URL(own.url).host}/`));
-        shop.pages.set(
-          `/${i}`,
-          `<!doctype html><hubbub-room server="${own.url}" room="shop" name="${one.name}"></hubbub-room>${script}`,
-        );
-        await one.page.goto(`${shop.origin}/${i}`);
-        await button(one, "Join").click();
-        return one;
-      }),
-    );
-    await expectToHearEachOther(...people);
-    await Promise.all(people.map(({ page }) => page.close()));
-  } finally {
-    await Promise.all([shop.stop(), own.stop()]);
-  }
-});
-
 test("an embedded room shows a private message as text, unless the page takes it", async ({ person, room }) => {
   const [ada, ben] = [await person("Ada", { origin: site.origin }), await person("Ben", { origin: server.url })];
   await ben.enter(room);
@@ -501,4 +434,31 @@ test("an embedded room shows a private message as text, unless the page takes it
   await ben.say("/w Ada again");
   await expect(ada.page).toHaveTitle("again");
   await expect(part(ada, "whisper")).toHaveCount(1);
+});
+
+test("an embedded room fetches its token from token-url, and another user's URL ends the session", async ({
+  person,
+  room,
+}) => {
+  const ada = await person("Ada", { origin: site.origin });
+  for (const name of ["Ada", "Ben"]) site.pages.set(`/token-of-${name}`, `${accessToken(`url-${name}`, name)}\n`);
+  site.pages.set("/sign-in", "<!doctype html><title>Sign in</title>");
+  await open(
+    ada,
+    site,
+    "/token-url",
+    `<script type="module" src="${EXAMPLE}/hubbub-room.js"></script>
+    <hubbub-room room="${room}" token-url="/token-of-Ada"></hubbub-room>`,
+  );
+  const element = ada.page.locator("hubbub-room");
+  const setURL = (url: string) => element.evaluate((element, url) => element.setAttribute("token-url", url), url);
+  await button(ada, "Join").click();
+  await expect(part(ada, "person")).toHaveText(/^Ada/);
+  await setURL("/token-of-Ben");
+  await button(ada, "Join").click();
+  await expect(part(ada, "person")).toHaveText(/^Ben/);
+  await button(ada, "Leave").click();
+  await setURL("/sign-in");
+  const failure = await element.evaluate((element: HubbubRoom) => element.join().catch(String));
+  expect(failure).toContain("the token URL must respond with only the token");
 });

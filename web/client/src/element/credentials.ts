@@ -87,7 +87,8 @@ export function providesName(token: Token): boolean {
   return claims ? Boolean(claims.name ?? claims.sub) : true;
 }
 
-function subjectOf(token: string | undefined): string {
+/** Identifies the user of a token. */
+export function subjectOf(token: string | undefined): string {
   if (!token) return GUEST;
   const claims = claimsOf(token);
   if (!claims) return `opaque:${token.slice(-8)}`;

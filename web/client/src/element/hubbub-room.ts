@@ -1,5 +1,6 @@
 import type { Client } from "../client.js";
 import { recognitionLanguage } from "../captions/language.js";
+import { tokenFrom } from "../connection/token-url.js";
 import { onDevicesChanged } from "../media/microphone.js";
 import type { Participant } from "../core/protocol.js";
 import { parseRoomLink } from "../keylink/room-link.js";
@@ -41,14 +42,14 @@ const NAMES = ["server", "room", "name", "token", "muted", "captions", "exclusiv
 /**
  * `<hubbub-room>`: an embeddable voice room.
  *
- * Attributes: `server` (`https://host`, by default the page's origin); `room`; `name` or `token` (with neither, the
- * user enters a name); `room-key` for end-to-end encryption; `muted`; `captions`; `exclusive`; `lang`, which is
- * inherited.
+ * Attributes: `server` (`https://host`, by default the page's origin); `room`; `name`, `token` or `token-url` (with
+ * none, the user enters a name); `room-key` for end-to-end encryption; `muted`; `captions`; `exclusive`; `lang`, which
+ * is inherited.
  *
  * Changes made in one task are applied together after it, except that muting is immediate.
  */
 export class HubbubRoom extends Base {
-  static readonly observedAttributes = [...NAMES, "room-key", "lang"];
+  static readonly observedAttributes = [...NAMES, "room-key", "token-url", "lang"];
   /** Default for elements without a `server` attribute. */
   static server: string | undefined;
   /** Starts the encryption worker, for a bundler that does not emit it by itself. Set it before joining. */
@@ -56,6 +57,8 @@ export class HubbubRoom extends Base {
 
   #panel: Panel | undefined;
   #token: Token;
+  /** Fetches from `token-url`. */
+  #fetchToken: Token;
   #client: Client | undefined;
   readonly #controller: RoomController = new RoomController(this, {
     render: () => this.#show(),
@@ -121,13 +124,22 @@ export class HubbubRoom extends Base {
    * session.
    */
   get token(): string | (() => Promise<string>) | undefined {
-    return this.#token ?? (this.getAttribute("token") || undefined);
+    return this.#token ?? (this.getAttribute("token") || this.#fetchToken);
   }
 
   set token(token: string | (() => Promise<string>) | undefined) {
     this.#token = token || undefined;
     if (!token) this.removeAttribute("token");
     this.#controller.changed();
+  }
+
+  /** An endpoint that responds to GET with an access token as text. It is used unless `token` is set. */
+  get tokenUrl(): string | undefined {
+    return this.getAttribute("token-url") ?? undefined;
+  }
+
+  set tokenUrl(url: string | undefined) {
+    this.#set("token-url", url);
   }
 
   /** The mute state or, before joining, the initial state. */
@@ -197,7 +209,7 @@ export class HubbubRoom extends Base {
 
   connectedCallback(): void {
     // Properties set before the element was upgraded shadow its accessors.
-    for (const name of [...NAMES, "roomKey", "client"] as const) {
+    for (const name of [...NAMES, "roomKey", "tokenUrl", "client"] as const) {
       if (!Object.hasOwn(this, name)) continue;
       const value = this[name];
       Reflect.deleteProperty(this, name);
@@ -238,6 +250,7 @@ export class HubbubRoom extends Base {
   attributeChangedCallback(name: string, before: string | null, now: string | null): void {
     if (before === now) return;
     if (name === "token" && now !== null) this.#token = undefined;
+    if (name === "token-url") this.#fetchToken = now ? tokenFrom(now) : undefined;
     if (name === "muted" && this.#controller.active && isSet(now) && !isSet(before)) this.#controller.setMuted(true);
     this.#controller.changed();
   }

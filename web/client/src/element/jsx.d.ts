@@ -13,6 +13,7 @@ interface HubbubRoomProps extends EventProps {
   name?: string | undefined;
   /** A function needs React 19. In React 18, set the property through a ref. */
   token?: HubbubRoom["token"];
+  "token-url"?: string | undefined;
   muted?: boolean | undefined;
   captions?: boolean | undefined;
   exclusive?: boolean | undefined;

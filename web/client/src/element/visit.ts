@@ -45,13 +45,13 @@ export function newClient(
   return client;
 }
 
-export function assertCurrent({ over }: Visit): void {
+export function assertCurrent({ over }: Pick<Visit, "over">): void {
   if (over.signal.aborted) throw new HubbubError(0, "closed", "the room was left while joining");
 }
 
 /** Joins with a microphone if the user may speak. If there is none, calls `noMicrophone` and joins without. */
 export async function joinRoom(
-  visit: Visit,
+  visit: Pick<Visit, "room" | "over">,
   client: Client,
   { muted, ...given }: JoinOptions & { muted: boolean },
   noMicrophone: (error: MicrophoneError) => void,

@@ -1,0 +1,279 @@
+import { createElement, useEffect, type ReactNode } from "react";
+import { renderToString } from "react-dom/server";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import type { Call } from "../src/core/protocol.js";
+import { sleep } from "../src/core/sleep.js";
+import * as Hubbub from "../src/react/index.js";
+import { fakeBrowser, FakeTrack, type FakeBrowser } from "./fakes/browser.js";
+import { perform, strictRoot } from "./fakes/react.js";
+import { FakeServer, participant } from "./fakes/server.js";
+
+let server: FakeServer;
+let browser: FakeBrowser;
+let microphone: FakeTrack;
+let render: (tree: ReactNode) => Promise<void>;
+
+beforeEach(() => {
+  vi.useFakeTimers();
+  browser = fakeBrowser();
+  browser.devices.next = microphone = new FakeTrack();
+  server = new FakeServer();
+  render = strictRoot();
+});
+
+afterEach(async () => {
+  await render(null);
+  vi.useRealTimers();
+  vi.unstubAllGlobals();
+});
+
+/** A component that calls a hook, and the hook's latest result. */
+function probe<T>(hook: () => T): { element: ReactNode; current: T } {
+  const Probe = () => void (result.current = hook());
+  const result = { element: createElement(Probe), current: undefined as T };
+  return result;
+}
+
+const provider = (children: ReactNode[], props: Partial<Hubbub.HubbubProviderProps> = {}) =>
+  createElement(Hubbub.HubbubProvider, { url: "https://voice.example", name: "Ann", ...props }, ...children);
+const show = (...probes: ({ element: ReactNode } | null)[]) => render(provider(probes.map((one) => one?.element)));
+const notify = (method: string, params: object) => perform(() => server.connection.notify(method, params));
+const count = (method: string) => server.connections.reduce((sum, one) => sum + one.count(method), 0);
+const openConnections = () => server.connections.filter(({ closedByClient }) => !closedByClient).length;
+const tokenOf = (sub: string, exp = 1) => `e30.${btoa(JSON.stringify({ sub, exp })).replaceAll("=", "")}.x`;
+const whisper = (id: string) => ({ id, from: { id: "u-bob", name: "Bob" }, to: "u-ann", text: id, time: 1 });
+
+describe("the provider", () => {
+  it("connects once, and not after it has unmounted", async () => {
+    const [client, room] = [probe(Hubbub.useClient), probe(() => Hubbub.useRoom("lounge"))];
+    await show(client, room);
+    expect([count("connect"), server.connection.last("connect")?.params["exclusive"]]).toEqual([1, true]);
+    await render(null);
+    await room.current.join();
+    await expect(client.current.join("lounge", { microphone: true })).rejects.toMatchObject({ reason: "closed" });
+    await expect(client.current.connect()).rejects.toMatchObject({ reason: "closed" });
+    expect([openConnections(), browser.devices.requested]).toEqual([0, []]);
+  });
+
+  it("renders on a server", () => {
+    vi.unstubAllGlobals();
+    const Page = () =>
+      `${Hubbub.useConnection().state} ${Hubbub.useParticipants().length} ${Hubbub.useCalls().incoming.length}`;
+    const element = createElement(Hubbub.HubbubRoom, { room: "lounge", className: "voice" });
+    expect(renderToString(provider([createElement(Page), element]))).toBe(
+      'idle 0 0<hubbub-room class="voice"></hubbub-room>',
+    );
+    fakeBrowser();
+    render = strictRoot();
+  });
+
+  it("retries while the server is unreachable, but not after a refusal", async () => {
+    const connection = probe(Hubbub.useConnection);
+    server.reachable = false;
+    await show(connection);
+    expect(connection.current.error?.reason).toBe("unreachable");
+    server.reachable = true;
+    await perform(() => {}, 10_000);
+    expect(connection.current).toMatchObject({ state: "connected", user: { id: "u-ann" } });
+
+    server.answers["connect"] = () => ({ error: { code: 403, message: "banned" } });
+    await perform(() => server.connection.close(4003, "banned from the server"), 60_000);
+    expect([connection.current.error?.code, count("connect")]).toEqual([403, 2]);
+  });
+
+  it.each([
+    ["text", (token: string) => token],
+    ["a function", (token: string) => () => Promise.resolve(token)],
+  ])("renews a token given as %s, and starts afresh for another user's", async (_, give) => {
+    const [room, whispers] = [probe(() => Hubbub.useRoom("lounge")), probe(Hubbub.useWhispers)];
+    const showWith = (token: string) => render(provider([room.element, whispers.element], { token: give(token) }));
+    await showWith(tokenOf("ann"));
+    await perform(room.current.join);
+    await notify("whisper", whisper("for Ann"));
+    await showWith(tokenOf("ann", 2));
+    expect([count("renew"), microphone.readyState, whispers.current.length]).toEqual([1, "live", 1]);
+    await showWith(tokenOf("bea"));
+    expect([room.current.room, microphone.readyState, whispers.current]).toEqual([undefined, "ended", []]);
+    expect([openConnections(), server.connection.last("connect")?.params["token"]]).toEqual([1, tokenOf("bea")]);
+  });
+});
+
+describe("a room", () => {
+  it("can be joined from an effect, and is left when its component unmounts", async () => {
+    const Child = ({ join }: { join: () => unknown }) => void useEffect(() => void join(), [join]);
+    const Lounge = () => createElement(Child, { join: Hubbub.useRoom("lounge").join });
+    const participants = probe(Hubbub.useParticipants);
+    await show(participants, { element: createElement(Lounge) });
+    await notify("participant_joined", { version: 2, participant: participant("Bob") });
+    expect([count("join"), participants.current.map(({ name }) => name)]).toEqual([1, ["Ann", "Bob"]]);
+    await show(participants, null);
+    expect([microphone.readyState, count("leave"), participants.current, openConnections()]).toEqual([
+      "ended",
+      1,
+      [],
+      1,
+    ]);
+  });
+
+  it("is not joined if its component unmounts during the permission prompt", async () => {
+    const getUserMedia = browser.devices.getUserMedia.bind(browser.devices);
+    browser.devices.getUserMedia = (wanted) => sleep(2_000).then(() => getUserMedia(wanted));
+    const room = probe(() => Hubbub.useRoom("lounge"));
+    await show(room);
+    await perform(room.current.join);
+    expect(room.current.joining).toBe(true);
+    await show();
+    await perform(() => {}, 2_000);
+    expect([microphone.readyState, count("join")]).toEqual(["ended", 0]);
+  });
+
+  it("is joined without a microphone that is blocked, and says why", async () => {
+    browser.devices.next = "NotAllowedError";
+    const [room, device] = [probe(() => Hubbub.useRoom("lounge")), probe(Hubbub.useMicrophone)];
+    await show(room, device);
+    await perform(room.current.join);
+    expect(room.current).toMatchObject({ room: { name: "lounge" }, error: { name: "MicrophoneError" } });
+    await perform(device.current.toggle);
+    expect(device.current).toMatchObject({ enabled: false, error: { name: "MicrophoneError" } });
+  });
+
+  it("says that a host has removed the user, who still gets calls afterwards", async () => {
+    const [room, connection] = [probe(() => Hubbub.useRoom("lounge")), probe(Hubbub.useConnection)];
+    await show(room, connection);
+    await perform(room.current.join);
+    await perform(() => server.connection.close(4003, "removed by a moderator"), 10_000);
+    expect([room.current.error?.reason, connection.current.state, count("join")]).toEqual(["removed", "connected", 1]);
+  });
+
+  it("mutes a listener, so that a promotion does not open the microphone", async () => {
+    const [room, device] = [probe(() => Hubbub.useRoom("lounge")), probe(Hubbub.useMicrophone)];
+    await show(room, device);
+    await perform(room.current.join);
+    expect(device.current.enabled).toBe(true);
+    await notify("participant_updated", { version: 2, participant: { ...server.self, role: "listener" } });
+    await notify("participant_updated", { version: 3, participant: server.self });
+    expect(device.current.enabled).toBe(false);
+  });
+
+  it("has a chat, whose failures are reported", async () => {
+    const [room, chat] = [probe(() => Hubbub.useRoom("lounge")), probe(Hubbub.useChat)];
+    await show(room, chat);
+    await perform(() => chat.current.send("early"));
+    expect(chat.current.error?.message).toBe("not in a room");
+    await perform(room.current.join);
+    const message = { id: "m1", seq: 1, from: "p-self", user: { id: "u-ann", name: "Ann" }, text: "Hello", time: 1 };
+    server.answers["chat"] = () => ({ result: { message } });
+    await perform(() => chat.current.send("Hello"));
+    expect(chat.current).toMatchObject({ messages: [{ text: "Hello" }], error: undefined });
+  });
+
+  it("lists those who are speaking", async () => {
+    const [room, speakers] = [probe(() => Hubbub.useRoom("lounge")), probe(Hubbub.useSpeakingParticipants)];
+    await show(room, speakers);
+    await perform(room.current.join);
+    await notify("participant_joined", { version: 2, participant: participant("Bob") });
+    expect(speakers.current).toEqual([]);
+    vi.spyOn(room.current.room!, "isSpeaking").mockImplementation((id) => id === "Bob");
+    await perform(() => room.current.room!["emit"]("speaking", "Bob", true));
+    expect(speakers.current).toMatchObject([{ name: "Bob" }]);
+  });
+});
+
+it("acknowledges whispers only while a component shows them, and keeps them for the next", async () => {
+  const [first, second] = [probe(Hubbub.useWhispers), probe(Hubbub.useWhispers)];
+  await show();
+  await notify("whisper", whisper("one"));
+  expect(count("ack")).toBe(0);
+  await show(first, second);
+  await show();
+  await notify("whisper", whisper("two"));
+  expect(count("ack")).toBe(1);
+  await show(second);
+  expect([second.current.map(({ text }) => text), count("ack")]).toEqual([["one", "two"], 2]);
+});
+
+describe("a call", () => {
+  const ringing: Call = {
+    id: "c1",
+    from: { id: "u-bob", name: "Bob" },
+    to: { id: "u-ann", name: "Ann" },
+    media: "audio",
+    room: "call-c1",
+    state: "ringing",
+    expiresAt: 30_000,
+  };
+  const accepted: Call = { ...ringing, state: "accepted" };
+  let calls: { element: ReactNode; current: ReturnType<typeof Hubbub.useCalls> };
+  let room: { element: ReactNode; current: ReturnType<typeof Hubbub.useRoom> };
+
+  beforeEach(async () => {
+    [calls, room] = [probe(Hubbub.useCalls), probe(() => Hubbub.useRoom("lounge"))];
+    server.answers["answer"] = () => ({ result: { call: accepted } });
+    server.answers["hangup"] = () => ({ result: { call: { ...ringing, state: "ended" } } });
+    await show(room, calls);
+    await notify("call", { call: ringing });
+  });
+
+  const answer = () => perform(() => calls.current.answer(calls.current.incoming[0]!));
+
+  it.each([{ elsewhere: true }, {}])("that was answered in another tab is left alone: %o", async (flag) => {
+    await notify("call", { call: { ...accepted, ...flag } });
+    expect(calls.current).toMatchObject({ incoming: [], active: undefined });
+    await render(null);
+    expect([browser.devices.requested, count("join"), count("hangup")]).toEqual([[], 0, 0]);
+  });
+
+  it("is left alone if another tab answered first", async () => {
+    server.answers["answer"] = (_, connection) => {
+      connection.notify("call", { call: { ...accepted, elsewhere: true } });
+      return { error: { code: 409, message: "answered" } };
+    };
+    await answer();
+    expect(calls.current).toMatchObject({ active: undefined, error: { code: 409 } });
+    await render(null);
+    expect([browser.devices.requested, count("hangup")]).toEqual([[], 0]);
+  });
+
+  it("goes on when one component replaces another, and ends with the last", async () => {
+    await answer();
+    const next = probe(Hubbub.useCalls);
+    await show(room, next);
+    expect([next.current.active, count("join"), count("hangup")]).toEqual([accepted, 1, 0]);
+    await show(room);
+    expect([microphone.readyState, count("hangup")]).toEqual(["ended", 1]);
+  });
+
+  it("is hung up when the provider unmounts", async () => {
+    await answer();
+    await render(null);
+    expect([microphone.readyState, count("hangup"), openConnections()]).toEqual(["ended", 1, 0]);
+  });
+
+  it("is hung up when the user joins a room", async () => {
+    await answer();
+    await perform(room.current.join);
+    expect([room.current.room?.name, calls.current.ended?.state, count("hangup")]).toEqual(["lounge", "ended", 1]);
+  });
+
+  it("is hung up if its room cannot be joined", async () => {
+    server.answers["join"] = () => ({ error: { code: 400, message: "bad offer" } });
+    await answer();
+    expect([calls.current.error?.message, microphone.readyState, count("hangup")]).toEqual(["bad offer", "ended", 1]);
+  });
+
+  it("releases the microphone on hangup without waiting for the server", async () => {
+    await answer();
+    server.mute = true;
+    await perform(calls.current.hangup);
+    expect([calls.current.active, microphone.readyState]).toEqual([undefined, "ended"]);
+  });
+
+  it("that we place is joined only once it is accepted", async () => {
+    const placed: Call = { ...ringing, id: "c2", from: ringing.to, to: ringing.from, room: "call-c2" };
+    server.answers["call"] = () => ({ result: { call: placed } });
+    await perform(() => calls.current.call("u-bob"));
+    expect([calls.current.active, browser.devices.requested]).toEqual([placed, []]);
+    await notify("call", { call: { ...placed, state: "accepted" } });
+    expect(server.connection.last("join")?.params).toMatchObject({ room: "call-c2" });
+  });
+});

@@ -1,0 +1,181 @@
+import { type ChildProcess, execFile, spawn } from "node:child_process";
+import { once } from "node:events";
+import { cp, mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { basename, join } from "node:path";
+import { createInterface } from "node:readline";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
+import { API_KEY } from "../src/access-token.ts";
+import { expect, test, type PersonOptions } from "../src/fixtures.ts";
+import { expectToHear, expectToHearEachOther } from "../src/hearing.ts";
+import type { Person } from "../src/person.ts";
+import { expectToSee } from "../src/seeing.ts";
+import { Server } from "../src/server.ts";
+import { Site } from "../src/site.ts";
+
+// In one worker, which builds the package once: two builds would overwrite each other.
+test.describe.configure({ mode: "default" });
+
+const web = fileURLToPath(new URL("../..", import.meta.url));
+const run = promisify(execFile);
+const button = (person: Person, name: string) => person.page.getByRole("button", { name, exact: true });
+
+/** Outside the repository, so that no import is resolved from its node_modules. */
+let scratch: string;
+let tarball: string;
+
+test.beforeAll(async () => {
+  scratch = await mkdtemp(join(tmpdir(), "hubbub-package-"));
+  await run("npm", ["run", "build", "-w", "client"], { cwd: web });
+  const packed = await run("npm", ["pack", "--silent", "--pack-destination", scratch, "./client/dist"], { cwd: web });
+  tarball = join(scratch, packed.stdout.trim());
+});
+
+test.afterAll(() => rm(scratch, { recursive: true, force: true }));
+
+test("the package provides the element as a module and as a single file", async ({ person }, info) => {
+  const folder = info.outputPath("package");
+  await mkdir(folder, { recursive: true });
+  await run("tar", ["-xzf", tarball], { cwd: folder });
+  await test.step("its types compile without React, and declare the element where React's types are", async () => {
+    const check = () =>
+      run(
+        `${web}/node_modules/.bin/tsc`,
+        ["--ignoreConfig", "--noEmit", "--strict", "--skipLibCheck", "false", "page.ts"],
+        { cwd: folder },
+      );
+    await writeFile(
+      `${folder}/page.ts`,
+      'import "./package/element/index.js"; document.querySelector("hubbub-room")!.muted = true;',
+    );
+    await check();
+    await mkdir(`${folder}/node_modules/@types/react`, { recursive: true });
+    await writeFile(`${folder}/node_modules/@types/react/package.json`, "{}");
+    await writeFile(
+      `${folder}/node_modules/@types/react/index.d.ts`,
+      `export = React; declare namespace React {
+      interface HTMLAttributes<T> { id?: string } type DetailedHTMLProps<E, T> = E; namespace JSX { interface IntrinsicElements {} } }`,
+    );
+    await writeFile(
+      `${folder}/page.ts`,
+      `import "./package/element/index.js"; import type { JSX } from "react";
+      export const props: JSX.IntrinsicElements["hubbub-room"] = { id: "voice", room: "tea", onpeople: ({ detail }) => detail.length };`,
+    );
+    await check();
+  });
+  const shop = await Site.start(`${folder}/package`);
+  const own = await Server.start({ flags: [`--origin=${shop.origin}`] });
+  try {
+    const scripts = [
+      '<script type="module">import "/element/index.js";</script>',
+      '<script type="module" src="/hubbub-room.js"></script>',
+    ];
+    const people = await Promise.all(
+      scripts.map(async (script, i) => {
+        const one = await person(["Ada", "Ben"][i]!, { origin: shop.origin });
+        one.watch.allow(new RegExp(`^request to another host: \\w+://${new URL(own.url).host}/`));
+        shop.pages.set(
+          `/${i}`,
+          `<!doctype html><hubbub-room server="${own.url}" room="shop" name="${one.name}"></hubbub-room>${script}`,
+        );
+        await one.page.goto(`${shop.origin}/${i}`);
+        await button(one, "Join").click();
+        return one;
+      }),
+    );
+    await expectToHearEachOther(...people);
+    await Promise.all(people.map(({ page }) => page.close()));
+  } finally {
+    await Promise.all([shop.stop(), own.stop()]);
+  }
+});
+
+test.describe("the React example", () => {
+  let server: Server;
+  let example: ChildProcess;
+  let origin: string;
+
+  test.beforeAll(async () => {
+    const cwd = join(scratch, "example");
+    await cp(join(web, "../examples/react"), cwd, {
+      recursive: true,
+      filter: (path) => basename(path) !== "node_modules",
+    });
+    await run("npm", ["install", "--no-save", "--no-audit", "--no-fund", "--prefer-offline", tarball], { cwd });
+    await run("npm", ["run", "build"], { cwd });
+    const key = `${API_KEY.id}:${API_KEY.secret}`;
+    server = await Server.start({ flags: ["--origin=*", `--api-key=${key}`] });
+    // The development server: only there does StrictMode repeat effects, and Vite 7 lose the worker's file.
+    const env = { ...process.env, HUBBUB_URL: server.url, HUBBUB_API_KEY: key, PORT: "0" };
+    const child = (example = spawn(process.execPath, ["server.js"], { cwd, env, stdio: ["ignore", "pipe", "pipe"] }));
+    let errors = "";
+    child.stderr.on("data", (chunk: Buffer) => (errors += chunk.toString()));
+    for await (const line of createInterface(child.stdout)) {
+      if (!line.startsWith("http://")) continue;
+      origin = new URL(line).origin;
+      return;
+    }
+    throw new Error(`the example's server did not start: ${errors}`);
+  });
+
+  test.afterAll(async () => {
+    await Promise.all([example?.kill() && once(example, "exit"), server?.stop()]);
+  });
+
+  /** A hydration mismatch is a console error, which fails the test. */
+  async function open(create: (name: string, options: PersonOptions) => Promise<Person>, user: string, path = "/") {
+    const person = await create(user, { origin });
+    person.watch.allow(new RegExp(`^request to another host: \\w+://${new URL(server.url).host}/`));
+    const response = await person.page.goto(`${origin}${path}?user=${user}`);
+    expect(await response!.text()).toContain("Connecting…");
+    await expect(person.page.getByText(`Signed in as ${user}`)).toBeVisible();
+    return person;
+  }
+
+  test("has a room with audio, video and whispers, which unmounting leaves", async ({ person }) => {
+    const [ada, ben] = [await open(person, "ada"), await open(person, "ben")];
+    for (const one of [ada, ben]) await button(one, "Join").click();
+    await expectToHearEachOther(ada, ben);
+    await expect(ben.page.getByText("ada (speaking)")).toBeVisible();
+    await button(ada, "Mute").click();
+    await expectToHear(ben, []);
+    await button(ada, "Unmute").click();
+    await expectToHear(ben, [ada.tone]);
+    await button(ada, "Turn on camera").click();
+    await expectToSee(ben, [ada.picture]);
+
+    await ada.page.getByLabel("User").fill("ben");
+    await ada.page.getByLabel("Message").fill("psst");
+    await button(ada, "Whisper").click();
+    await expect(ben.page.getByRole("log")).toHaveText("ada: psst");
+
+    await button(ada, "Hide room").click();
+    await Promise.all([expectToHear(ada, []), expectToHear(ben, [])]);
+    await expect(ben.page.getByRole("listitem")).toHaveText([/^ben/]);
+  });
+
+  test("encrypts a call, which neither an idle tab nor the room of <HubbubRoom> hears", async ({ person }) => {
+    const [cy, idle] = [await open(person, "cy"), await open(person, "dee")];
+    const [dee, eve] = [await open(person, "dee", "/ready-made"), await open(person, "eve")];
+    for (const one of [dee, eve]) await button(one, "Join").click();
+    await expectToHearEachOther(dee, eve);
+    await expect(dee.page.getByText("2 in the room")).toBeVisible();
+
+    await cy.page.getByLabel("User").fill("dee");
+    await button(cy, "Call").click();
+    await expect(button(idle, "Answer")).toBeVisible();
+    await button(dee, "Answer").click();
+    for (const { page } of [cy, dee]) await expect(page.getByText("End-to-end encrypted")).toBeVisible();
+    await expectToHearEachOther(cy, dee);
+    await Promise.all([expectToHear(idle, []), expectToHear(eve, [])]);
+    await expect(button(idle, "Answer")).toBeHidden();
+
+    await button(cy, "Hang up").click();
+    for (const one of [cy, dee]) {
+      await expect(one.page.getByText("Call ended")).toBeVisible();
+      await expectToHear(one, []);
+      await expect(one.page.getByRole("alert").filter({ hasText: /./ })).toHaveCount(0);
+    }
+  });
+});
