@@ -135,6 +135,9 @@ describe("a room", () => {
     expect(room.current).toMatchObject({ room: { name: "lounge" }, error: { name: "MicrophoneError" } });
     await perform(device.current.toggle);
     expect(device.current).toMatchObject({ enabled: false, error: { name: "MicrophoneError" } });
+    browser.devices.next = microphone;
+    await perform(device.current.toggle);
+    expect([device.current.enabled, device.current.error, room.current.error]).toEqual([true, undefined, undefined]);
   });
 
   it("says that a host has removed the user, who still gets calls afterwards", async () => {

@@ -13,7 +13,7 @@ export interface SeatState {
   /** Set while the user is in this room. */
   readonly room?: Room;
   readonly joining: boolean;
-  /** Why the join failed, why the user was taken out of the room, or why they joined without a microphone. */
+  /** Why the join failed, why the user was taken out of the room, or why they have no microphone. */
   readonly error?: Failure | undefined;
 }
 
@@ -47,6 +47,7 @@ export class Seat extends State<SeatState> {
       onAbort(over.signal, () => void room.leave());
       if (room.hasLeft) return this.#end(over);
       room.on("left", (_, why) => this.#end(over, why && new HubbubError(why.code, why.reason, why.message)));
+      room.on("microphone", (_, error) => room.hasLeft || this.set({ room, joining: false, error }));
       this.set({ room, joining: false, error });
     } catch (cause) {
       this.#end(over, cause as Failure);
