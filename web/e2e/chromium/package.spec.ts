@@ -153,6 +153,8 @@ test.describe("the React example", () => {
     await button(ada, "Hide room").click();
     await Promise.all([expectToHear(ada, []), expectToHear(ben, [])]);
     await expect(ben.page.getByRole("listitem")).toHaveText([/^ben/]);
+    await button(ben, "Leave").click();
+    await expect(ben.page.getByRole("listitem")).toHaveCount(0);
   });
 
   test("encrypts a call, which neither an idle tab nor the room of <HubbubRoom> hears", async ({ person }) => {
