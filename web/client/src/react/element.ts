@@ -56,5 +56,5 @@ function Wrapper({ id, className, style, lang, ...given }: HubbubRoomProps, ref:
   return createElement("hubbub-room", { ref: element, id, class: className, style, lang });
 }
 
-/** `<hubbub-room>` as a component. Inside a `HubbubProvider` it joins with that client, so that a call leaves its room. */
+/** `<hubbub-room>` as a component. In a `HubbubProvider` it joins with that client, so a call leaves its room. */
 export const HubbubRoom = /* @__PURE__ */ forwardRef(Wrapper);
