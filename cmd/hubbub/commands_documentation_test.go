@@ -156,7 +156,7 @@ func hasScript(t *testing.T, document string, args []string) bool {
 	if slices.Contains([]string{"install", "ci", "publish", "pack", "init"}, script) {
 		return true // npm's own
 	}
-	if !strings.HasPrefix(folder, "web/") {
+	if !strings.HasPrefix(folder, "web/") && folder != "examples/react" {
 		folder = "web"
 	}
 	var found struct{ Scripts map[string]string }

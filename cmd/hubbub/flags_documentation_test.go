@@ -210,6 +210,7 @@ func TestDocumentedSettingsExist(t *testing.T) {
 		"node-datachannel":  "an npm package",
 		"oidc-provider":     "an npm package",
 		"redis-server":      "a program",
+		"token-url":         "an attribute of <hubbub-room>",
 		"transport-cc":      "an RTCP feedback type",
 		"webhook-id":        "an HTTP header",
 		"webhook-signature": "an HTTP header",
