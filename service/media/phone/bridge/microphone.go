@@ -7,6 +7,7 @@ import (
 	"hubbub/service/media/phone/line"
 	"hubbub/sfu"
 	"hubbub/sfu/codec"
+	"hubbub/sfu/meter"
 	"hubbub/sfu/speech"
 )
 
@@ -36,7 +37,7 @@ type Microphone struct {
 	next      uint32 // the timestamp that continues the input
 	decoder   decoder
 	encoder   *codec.MonoEncoder
-	detector  voiceDetector
+	detector  meter.Detector
 	tones     toneDetector
 	pcm       []float32 // less than a frame
 	previous  []float32 // the last frame, if it was not sent
@@ -144,7 +145,7 @@ func (m *Microphone) forward(to Publisher, p line.Packet) {
 		to.Inject(waiting)
 	}
 	m.out.Sequence += uint16(1 + p.Lost)
-	m.out.Timestamp, m.out.Level, m.out.Payload = p.Timestamp, m.detector.observe(m.pcm), p.Payload
+	m.out.Timestamp, m.out.Level, m.out.Payload = p.Timestamp, m.detector.Observe(m.pcm), p.Payload
 	if !isFirst && m.tones.mayBegin(m.pcm) {
 		m.onsetPacket = m.out
 		m.onsetPacket.Payload = slices.Clone(p.Payload)
@@ -155,8 +156,8 @@ func (m *Microphone) forward(to Publisher, p line.Packet) {
 
 // transcode publishes a frame. Pauses are not encoded, except for the frame before speech, which has its onset.
 func (m *Microphone) transcode(to Publisher, frame []float32) {
-	level := m.detector.observe(frame)
-	if !m.detector.isOpen() {
+	level := m.detector.Observe(frame)
+	if !m.detector.IsOpen() {
 		m.previous = append(m.previous[:0], frame...)
 		m.out.Timestamp += codec.FrameSamples
 		return

@@ -3,6 +3,8 @@ package bridge
 import (
 	"math"
 	"slices"
+
+	"hubbub/sfu/meter"
 )
 
 // Durations are in hops of 5 ms. A tone of 40 ms is a key and one of 23 ms is none, and an interruption of 10 ms does not
@@ -73,14 +75,14 @@ func (d *toneDetector) observe(pcm []float32, press func(byte)) (sounding bool) 
 func (d *toneDetector) mayBegin(frame []float32) bool {
 	const edgeMs, rise = 3, 4 // an edge spans the beat of any two tones
 	edge := min(d.rate*edgeMs/1000, len(frame))
-	_, first := meanAndPower(frame[:edge])
-	_, last := meanAndPower(frame[len(frame)-edge:])
+	_, first := meter.MeanAndPower(frame[:edge])
+	_, last := meter.MeanAndPower(frame[len(frame)-edge:])
 	return last >= minTone && last > rise*first
 }
 
 // keyIn returns the key whose two tones fill a window, or 0.
 func (d *toneDetector) keyIn(window []float32) byte {
-	mean, total := meanAndPower(window)
+	mean, total := meter.MeanAndPower(window)
 	if total < 2*minTone {
 		return 0
 	}

@@ -1,4 +1,5 @@
-package bridge
+// Package meter measures frames of 20 ms of mono PCM, for audio whose sender provides no levels.
+package meter
 
 import (
 	"math"
@@ -18,16 +19,15 @@ const (
 	hangover = 50
 )
 
-// voiceDetector tells a caller's voice from line noise. The zero value is ready to use.
-type voiceDetector struct {
+// Detector tells a voice from steady noise. The zero value is ready to use.
+type Detector struct {
 	rise float64 // of the noise floor above minFloor
 	open int     // frames until a pause begins
 }
 
-// observe returns a frame's level as in RFC 6464.
-func (d *voiceDetector) observe(frame []float32) speech.Level {
-	_, power := meanAndPower(frame)
-	level := min(max(10*math.Log10(power), silence), 0)
+// Observe returns a frame's level as in RFC 6464.
+func (d *Detector) Observe(frame []float32) speech.Level {
+	level := decibels(frame)
 	d.rise = max(min(d.rise+floorRise, level-minFloor, maxFloor-minFloor), 0)
 	voice := level > minFloor+d.rise+voiceMargin
 	if d.open = max(d.open-1, 0); voice {
@@ -36,10 +36,21 @@ func (d *voiceDetector) observe(frame []float32) speech.Level {
 	return speech.Level{Present: true, Voice: voice, Attenuation: uint8(-level)}
 }
 
-func (d *voiceDetector) isOpen() bool { return d.open > 0 }
+// IsOpen reports whether there was a voice within the last second.
+func (d *Detector) IsOpen() bool { return d.open > 0 }
 
-// meanAndPower returns the DC offset that some gateways have, and the power without it.
-func meanAndPower(pcm []float32) (mean, power float64) {
+// Level returns a frame's level without the voice flag, so that any audible sound is forwarded.
+func Level(frame []float32) speech.Level {
+	return speech.Level{Present: true, Attenuation: uint8(-decibels(frame))}
+}
+
+func decibels(frame []float32) float64 {
+	_, power := MeanAndPower(frame)
+	return min(max(10*math.Log10(power), silence), 0)
+}
+
+// MeanAndPower returns the DC offset that some gateways have, and the power without it.
+func MeanAndPower(pcm []float32) (mean, power float64) {
 	var sum, squares float64
 	for _, sample := range pcm {
 		sum, squares = sum+float64(sample), squares+float64(sample*sample)
