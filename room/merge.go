@@ -17,7 +17,7 @@ func (r *Room) Adopt(_ time.Time, m MemberSnapshot) (Participant, bool, []Event)
 	}
 	if known, here := r.byID[m.Participant.ID]; here {
 		next := known.Participant
-		next.State, next.KeyPackage = m.Participant.State, m.Participant.KeyPackage
+		next.State, next.KeyPackage, next.Agent = m.Participant.State, m.Participant.KeyPackage, m.Participant.Agent
 		known.deadline = m.Deadline
 		return next, true, r.update(known, next)
 	}

@@ -65,6 +65,8 @@ type Participant struct {
 	Attributes map[string]string
 	// KeyPackage is the client's public key for end-to-end encryption, opaque to the server.
 	KeyPackage string `json:",omitempty"`
+	// Agent means that a program receives the room's audio as PCM.
+	Agent bool `json:",omitempty"`
 }
 
 // MayPublish reports whether the participant's audio is forwarded: an unmuted speaker or host.
@@ -96,7 +98,7 @@ func (p Participant) Equal(q Participant) bool {
 		p.ServerMuted == q.ServerMuted && p.Restriction == q.Restriction &&
 		p.Camera == q.Camera && p.Screen == q.Screen &&
 		p.State == q.State && p.Stalled == q.Stalled && p.JoinedAt.Equal(q.JoinedAt) && p.KeyPackage == q.KeyPackage &&
-		maps.Equal(p.Attributes, q.Attributes)
+		p.Agent == q.Agent && maps.Equal(p.Attributes, q.Attributes)
 }
 
 // Change is a participant's update of their own state. Nil fields are left unchanged. The caller validates lengths.
@@ -105,6 +107,7 @@ type Change struct {
 	Muted, Hand, Camera, Screen *bool
 	Attributes                  *map[string]string // replaces all of them; the map is copied
 	KeyPackage                  *string            `json:",omitempty"`
+	Agent                       *bool              `json:",omitempty"` // only a resume changes it
 }
 
 // Update applies a participant's own change. An unmuted listener is still not heard; see MayPublish. It fails with
@@ -129,6 +132,7 @@ func (r *Room) Update(now time.Time, id string, c Change) (Participant, []Event,
 	assign(&next.Camera, c.Camera)
 	assign(&next.Screen, c.Screen)
 	assign(&next.KeyPackage, c.KeyPackage)
+	assign(&next.Agent, c.Agent)
 	if c.Attributes != nil {
 		next.Attributes = maps.Clone(*c.Attributes)
 	}

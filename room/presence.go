@@ -29,6 +29,7 @@ type JoinRequest struct {
 	// client has the key, so it is never sent to clients.
 	KeyID      string `json:",omitempty"`
 	KeyPackage string `json:",omitempty"` // see Participant
+	Agent      bool   `json:",omitempty"` // see Participant
 	// Attributes are those of a new participant. The map must not be modified afterwards.
 	Attributes map[string]string `json:",omitempty"`
 }
@@ -69,7 +70,7 @@ func (r *Room) Admissible(j JoinRequest) error {
 //
 // A user already in the room remains the same participant, keeping ID, CSRC, join order, raised hand and attributes.
 // The role is kept too unless the token's role changed, so rejoining does not undo a host's decision. State, Name,
-// Muted and KeyPackage come from the new connection. Camera and Screen are reset, since the old media ends.
+// Muted, KeyPackage and Agent come from the new connection. Camera and Screen are reset, since the old media ends.
 //
 // A user demoted to listener joins as a listener, unless the token's role has changed since.
 //
@@ -92,7 +93,7 @@ func (r *Room) Join(now time.Time, j JoinRequest) (Participant, []Event, error) 
 
 	m := &member{granted: granted, origin: j.Origin, keyID: j.KeyID, Participant: Participant{
 		ID: r.newID(), User: j.User, Name: j.Name, CSRC: r.newCSRC(), Role: j.Role, Muted: j.Muted,
-		State: Active, JoinedAt: now, KeyPackage: j.KeyPackage, Attributes: j.Attributes,
+		State: Active, JoinedAt: now, KeyPackage: j.KeyPackage, Attributes: j.Attributes, Agent: j.Agent,
 	}}
 	if d := r.decidedFor(j); d.State == StateListenOnly && d.Granted == granted {
 		m.Role = Listener
@@ -109,7 +110,7 @@ func (r *Room) Join(now time.Time, j JoinRequest) (Participant, []Event, error) 
 func (r *Room) takeOver(m *member, j JoinRequest, granted Role) []Event {
 	next := m.Participant
 	next.State, next.Name, next.Muted, next.KeyPackage = Active, j.Name, j.Muted, j.KeyPackage
-	next.Camera, next.Screen, next.Restriction = false, false, j.Restriction
+	next.Camera, next.Screen, next.Restriction, next.Agent = false, false, j.Restriction, j.Agent
 	m.origin = j.Origin
 	if granted != "" && granted != m.granted {
 		next.Role, m.granted = granted, granted

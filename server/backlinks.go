@@ -15,6 +15,7 @@ import (
 	"hubbub/service/chat/roomchat"
 	"hubbub/service/chat/whisper"
 	"hubbub/service/integration/bots"
+	"hubbub/service/media/agent"
 	"hubbub/service/media/broadcast"
 	"hubbub/service/media/caption"
 	"hubbub/service/media/recording"
@@ -91,6 +92,8 @@ func (e *event[T]) all() []func(T) {
 
 // These services need more of a caller's seat than [caller.Seat] has, and assert it at run time.
 var (
+	_ agent.Seat         = (*live.Seat)(nil)
+	_ agent.Conn         = (*wire.Conn)(nil)
 	_ broadcast.Seat     = (*live.Seat)(nil)
 	_ caption.Seat       = (*live.Seat)(nil)
 	_ moderation.Seat    = (*live.Seat)(nil)

@@ -10,6 +10,7 @@ import (
 	"hubbub/api/identity"
 	"hubbub/internal/policy"
 	"hubbub/room/live"
+	"hubbub/service/media/agent"
 	"hubbub/service/media/broadcast"
 	"hubbub/service/media/caption"
 	"hubbub/service/media/caption/stt"
@@ -52,6 +53,9 @@ func newMedia(
 	b *base, users userArea, speech speechArea, rooms roomArea, endpoint *signaling.Server, chat chatArea,
 ) mediaArea {
 	addRecordings(b, users, speech, rooms, chat)
+	agents := agent.New(b.hub.Of, b.tasks)
+	b.metrics.count("voice_agents", "Connections of bots that exchange audio as PCM.", agents.Count)
+	b.add(agents.Module())
 	return mediaArea{
 		broadcasts: newBroadcasts(b, users, speech, rooms, endpoint),
 		takesCalls: b.cfg.Phone.Agent != nil,

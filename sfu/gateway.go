@@ -65,6 +65,9 @@ func (p *Peer) Inject(packet Injected) {
 	})
 }
 
+// IsPublishing reports whether the peer's audio is forwarded.
+func (p *Peer) IsPublishing() bool { return p.audio.IsPublishing() }
+
 // SetGatewayQuality sets the result of Quality for a Gateway peer, whose gateway measures the connection. It does
 // nothing for other peers.
 func (p *Peer) SetGatewayQuality(q Quality) {

@@ -368,5 +368,6 @@ func grantsOf(who identity.Identity) (grants policy.Grant) {
 	add(policy.Whispering, g.Whisper == identity.WhisperAny || g.Whisper == identity.WhisperRoom)
 	add(policy.WhisperingAnywhere, g.Whisper == identity.WhisperAny)
 	add(policy.Renaming, !who.Named)
+	add(policy.PlainAudio, g.Agent || who.Bot)
 	return grants
 }

@@ -67,6 +67,8 @@ type Grants struct {
 	// Confined opts into narrower rights: Admin covers only Room, the host role for "*" covers no private room, and the
 	// user's invitations expire with the token.
 	Confined bool `json:"confined,omitempty"`
+	// Agent makes the user a voice agent, who may exchange audio as PCM.
+	Agent bool `json:"agent,omitempty"`
 	// Issued is when a client created this invitation, in Unix milliseconds; in a persistent room, the time of the last
 	// decision before that. It is 0 in tokens signed by the operator, a backend or an earlier release.
 	Issued int64 `json:"issued,omitempty"`

@@ -42,6 +42,8 @@ type (
 		Attributes map[string]string `json:"attributes"`
 		// Their public key, in encrypted rooms and calls.
 		KeyPackage string `json:"keyPackage,omitempty"`
+		// A voice agent: a bot that receives the audio of the room; see `open_audio`.
+		Agent bool `json:"agent,omitempty"`
 	}
 
 	// roomState is a RoomSnapshot of the protocol: a room with all its participants.
@@ -143,6 +145,7 @@ func ParticipantOf(p room.Participant) Participant {
 		Muted: p.Muted, Hand: p.Hand, HandSince: handSince, Camera: p.Camera, Screen: p.Screen,
 		ServerMuted: p.Silenced(), TimedOut: p.Restriction == room.InTimeout,
 		State: p.ShownState(), JoinedAt: p.JoinedAt.UnixMilli(), Attributes: attributes, KeyPackage: p.KeyPackage,
+		Agent: p.Agent,
 	}
 }
 

@@ -12,7 +12,7 @@ type Status struct {
 // Statuses that Conn closes with on its own.
 var (
 	closeFailed  = Status{websocket.CloseInternalServerErr, "internal error"}
-	closeBinary  = Status{websocket.CloseUnsupportedData, "text frames only"}
+	closeBinary  = Status{websocket.CloseUnsupportedData, "text frames only, unless open_audio has succeeded"}
 	closeTooBig  = Status{websocket.CloseMessageTooBig, "a frame of more than 65536 bytes"}
 	closeTooSlow = Status{4008, "too slow: the client does not read"}
 )

@@ -29,7 +29,7 @@ type readResult struct {
 	err   error
 }
 
-// Read returns the next frame. A binary or oversized frame closes the connection. Only the reader may call it.
+// Read returns the next text frame. An oversized or unexpected binary one closes the connection. Only the reader may call it.
 func (c *Conn) Read() ([]byte, error) {
 	switch a := &c.ahead; {
 	case len(a.frames) > 0:

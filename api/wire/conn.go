@@ -11,6 +11,7 @@ import (
 	"io"
 	"net"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/gorilla/websocket"
@@ -40,13 +41,16 @@ type Conn struct {
 	socket *socket // underlies ws
 	guard  *task.Guard
 
+	receiveBinary atomic.Pointer[func([]byte)] // see AcceptBinary
+
 	ahead     lookahead
 	confirmed chan struct{} // capacity 1: the pong of Confirm has arrived
 
 	mu            sync.Mutex
 	queue         []outbound
-	all           queueSize   // size of queue
-	notifications queueSize   // size of queue without responses
+	all           queueSize   // size of queue without binary frames
+	notifications queueSize   // the same without responses
+	binary        int         // binary frames in queue
 	status        Status      // why the server closed; zero until then
 	ended         bool        // no more frames are accepted
 	closeDeadline time.Time   // deadline for the close frame
@@ -103,12 +107,13 @@ func (c *Conn) extendReadDeadline() {
 
 func (c *Conn) readFrame() ([]byte, error) {
 	kind, r, err := c.ws.NextReader()
+	for err == nil && kind == websocket.BinaryMessage {
+		if err = c.readBinary(r); err == nil {
+			kind, r, err = c.ws.NextReader()
+		}
+	}
 	if err != nil {
 		return nil, err
-	}
-	if kind != websocket.TextMessage {
-		c.Close(closeBinary)
-		return nil, errFrame
 	}
 	// SetReadLimit would close without a reason text.
 	b := takeBuffer()
@@ -137,6 +142,7 @@ func takeBuffer() *bytes.Buffer {
 type outbound struct {
 	frame      []byte
 	isResponse bool
+	isBinary   bool
 }
 
 // queueSize measures queued frames.
@@ -268,13 +274,17 @@ func (c *Conn) write() {
 // writeQueued empties the queue and reports whether the socket still works.
 func (c *Conn) writeQueued() bool {
 	for {
-		frame, deadline, more := c.next()
+		f, deadline, more := c.next()
 		c.socket.more.Store(more)
-		if frame == nil {
+		if f.frame == nil {
 			return true
 		}
+		kind := websocket.TextMessage
+		if f.isBinary {
+			kind = websocket.BinaryMessage
+		}
 		_ = c.ws.SetWriteDeadline(deadline)
-		if c.ws.WriteMessage(websocket.TextMessage, frame) != nil {
+		if c.ws.WriteMessage(kind, f.frame) != nil {
 			c.Close(closeTooSlow)
 			return false
 		}
@@ -283,24 +293,29 @@ func (c *Conn) writeQueued() bool {
 
 // next dequeues the oldest frame and returns its write deadline and whether more follow. The frame is nil if the queue
 // is empty.
-func (c *Conn) next() (frame []byte, deadline time.Time, more bool) {
+func (c *Conn) next() (f outbound, deadline time.Time, more bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if len(c.queue) == 0 {
 		c.queue = nil // release the backing array
-		return nil, time.Time{}, false
+		return outbound{}, time.Time{}, false
 	}
 	first := c.queue[0]
 	c.queue = c.queue[1:]
-	c.all.add(first, -1)
-	if !first.isResponse {
+	switch {
+	case first.isBinary:
+		c.binary--
+	case first.isResponse:
+		c.all.add(first, -1)
+	default:
+		c.all.add(first, -1)
 		c.notifications.add(first, -1)
 	}
 	task.Wake(c.space)
 	if c.ended {
-		return first.frame, c.closeDeadline, len(c.queue) > 0
+		return first, c.closeDeadline, len(c.queue) > 0
 	}
-	return first.frame, time.Now().Add(idleTimeout), len(c.queue) > 0
+	return first, time.Now().Add(idleTimeout), len(c.queue) > 0
 }
 
 // writeClose sends the close frame, if there is a status, and half-closes the socket.

@@ -29,6 +29,8 @@ func whoMay(rule policy.Rule) string {
 		who += ", with `list` or an invitation"
 	case policy.ListingUsers:
 		who += ", with `list`"
+	case policy.PlainAudio:
+		who += "; a token needs `agent`"
 	case policy.Calling:
 		who += ", with `call`"
 	case policy.Whispering, policy.WhisperingAnywhere:

@@ -87,6 +87,7 @@ const (
 	Whispering // at least within the room
 	WhisperingAnywhere
 	Renaming
+	PlainAudio
 )
 
 // Restriction is a set of limits that others have put on an actor.

@@ -24,6 +24,8 @@ const (
 	ListenAsProgram Action = "listen_as_program"
 	ListenAsHost    Action = "listen_as_host"
 
+	OpenAudio Action = "open_audio"
+
 	SeePIN       Action = "see_pin"
 	CallPhones   Action = "call_phones"
 	RenameCaller Action = "rename_caller"
@@ -96,6 +98,12 @@ var mediaRules = []Rule{
 	{
 		Action: ListenAsHost, Verb: "listen from outside while the listen link is off", Kinds: Members, Role: Host,
 		Despite: Timeout | noVoice,
+	},
+
+	// What the agent hears and says is decided when it joins, as for anyone.
+	{
+		Action: OpenAudio, Verb: "act as a voice agent",
+		Kinds: TokenUser | Bot, Grant: PlainAudio, Despite: Timeout | noVoice,
 	},
 
 	// A PIN is an invitation, so it also needs Invite unless any guest can join the room.

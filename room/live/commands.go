@@ -135,6 +135,9 @@ func (s *Seat) SendChat(ctx context.Context, text, nonce string, automatic bool,
 
 // Update changes the participant's own state, such as muted.
 func (s *Seat) Update(ctx context.Context, change room.Change, reply func(room.Participant)) error {
+	if change.KeyPackage != nil && s.agent.Load() {
+		return errAgent
+	}
 	return s.execute(ctx, replica.Command{Kind: replica.Update, Change: &change}, func(o replica.Outcome) {
 		reply(o.Participant)
 	})
@@ -155,6 +158,9 @@ func (s *Seat) Renew(ctx context.Context, who room.JoinRequest) error {
 
 // Negotiate answers a subsequent SDP offer. An offer from a new PeerConnection replaces the participant's media.
 func (s *Seat) Negotiate(ctx context.Context, offer sfu.Offer, reply func(answer string, slots []sfu.Slot)) error {
+	if s.agent.Load() {
+		return errAgent
+	}
 	m := s.current()
 	if m == nil {
 		return replica.ErrNotSeated

@@ -153,6 +153,9 @@ type JoinRequest struct {
 // Join adds a session to a room. If the session is already in it, entered is false and it only gets a new response,
 // plus new media if it sent an offer.
 func (rs *Rooms) Join(ctx context.Context, seat *Seat, name string, j JoinRequest) (entered bool, err error) {
+	if err := seat.adapt(&j); err != nil {
+		return false, err
+	}
 	if j.Who.Restriction = rs.restrictionOf(name, j.Who); j.Who.Restriction != room.Unrestricted {
 		j.Muted = new(true) // for an owner node of an older release
 	}

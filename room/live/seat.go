@@ -19,6 +19,7 @@ type Seat struct {
 
 	separateScreenAudio bool // see SeparateScreenAudio
 
+	agent      atomic.Bool              // see BecomeAgent
 	withheld   atomic.Bool              // see Withhold
 	acceptsMix atomic.Bool              // see AcceptMix
 	watched    atomic.Pointer[watching] // see Watch; nil until it is called

@@ -241,7 +241,7 @@ func (r *Replica) resume(e *Entry, id string) (Outcome, error) {
 		muted = nil // the client may not know yet, and must still be able to resume
 	}
 	o.Participant, events, err = r.model.Update(e.now(), id,
-		room.Change{Muted: muted, KeyPackage: &in.Request.KeyPackage})
+		room.Change{Muted: muted, KeyPackage: &in.Request.KeyPackage, Agent: &in.Request.Agent})
 	if err != nil {
 		return Outcome{}, err
 	}

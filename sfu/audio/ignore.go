@@ -21,9 +21,12 @@ func (c *Client) ignoresAny(participants []string) bool {
 		slices.ContainsFunc(participants, func(id string) bool { return slices.Contains(*ignored, id) })
 }
 
-func (c *Client) ignores(p *track.Participant) bool {
+func (c *Client) ignores(p *track.Participant) bool { return c.Ignores(p.ID) }
+
+// Ignores reports whether Ignore has named a participant.
+func (c *Client) Ignores(participant string) bool {
 	ignored := c.ignored.Load()
-	return ignored != nil && slices.Contains(*ignored, p.ID)
+	return ignored != nil && slices.Contains(*ignored, participant)
 }
 
 // MuteScreens sets the participants whose screen audio the client is not sent. The slice must not be modified afterwards.

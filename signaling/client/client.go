@@ -75,6 +75,8 @@ type Options struct {
 	OnNotification func(Notification)
 	// OnFrame, if set, observes each text frame sent or received. It must not block or retain frame.
 	OnFrame func(sent bool, frame []byte)
+	// OnAudio receives the binary frames that follow `open_audio`, under the rules of OnNotification.
+	OnAudio func(frame []byte)
 	// NetDial replaces the TCP dialer, for proxies or other source addresses.
 	NetDial func(ctx context.Context, network, addr string) (net.Conn, error)
 	// TLS configures the client, for example with a private certificate authority.
@@ -100,6 +102,7 @@ type Client struct {
 
 	conn         *websocket.Conn
 	onNotify     func(Notification)
+	onAudio      func([]byte)
 	onFrame      func(sent bool, frame []byte)
 	allowKeys    bool
 	writeTimeout time.Duration
@@ -164,6 +167,7 @@ func dial(ctx context.Context, url string, o Options, idleTimeout time.Duration)
 		conn:         conn,
 		onNotify:     o.OnNotification,
 		onFrame:      o.OnFrame,
+		onAudio:      o.OnAudio,
 		allowKeys:    o.AllowKeyLinks,
 		writeTimeout: o.WriteTimeout,
 		idleTimeout:  idleTimeout,
@@ -411,7 +415,7 @@ func (c *Client) read() {
 	defer close(c.done)
 	for {
 		c.extendDeadline()
-		_, reader, err := c.conn.NextReader()
+		kind, reader, err := c.conn.NextReader()
 		if err != nil {
 			c.end(err)
 			return
@@ -422,6 +426,10 @@ func (c *Client) read() {
 			return
 		}
 		if frame == nil {
+			continue
+		}
+		if kind == websocket.BinaryMessage && c.onAudio != nil {
+			c.onAudio(frame)
 			continue
 		}
 		if c.onFrame != nil {

@@ -30,6 +30,7 @@ type Participant struct {
 	ServerMuted bool   `json:"serverMuted"`
 	TimedOut    bool   `json:"timedOut"`
 	KeyPackage  string `json:"keyPackage"` // their public key, with end-to-end encryption
+	Agent       bool   `json:"agent"`      // a bot that receives the room's audio as PCM
 }
 
 // Room is the snapshot of a room.

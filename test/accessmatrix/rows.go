@@ -141,6 +141,8 @@ func Rows() []Row {
 			Want:   outcomes{403, 404, 403, 403, 403, 404},
 		},
 		{Name: "set_commands", Params: `{"commands":{}}`, Want: outcomes{403, 403, 403, 403, 0, 403}},
+		{Name: "open_audio", Params: `{"rate":1}`, Want: outcomes{403, 403, 403, 403, 400, 403}},
+		{Name: "clear_audio", Want: all(409)},
 		{Name: "sounds", Params: vault, Want: readers(403), Private: PrivateMark},
 		{
 			Name:   "add_sound",

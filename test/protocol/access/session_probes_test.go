@@ -12,6 +12,8 @@ func sessionProbes() []probe {
 		{name: "ice_servers", right: always},
 		{name: "echo", params: `"offer":"v=0"`, right: always, passes: 400},
 		{name: "set_mix", params: `"enabled":false`, right: always},
+		{name: "open_audio", params: `"rate":1`, right: may(kinds(bot), 0), passes: 400},
+		{name: "clear_audio", right: always, passes: 409},
 		{name: "watch", params: `"videos":[]`, right: always},
 		{name: "negotiate", params: `"offer":"v=0"`, right: attending, passes: 400},
 		{name: "POST /v1/rpc", params: `{"jsonrpc":"2.0","id":1,"method":"ping"}`, right: may(members, 0)},

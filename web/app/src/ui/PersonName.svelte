@@ -15,7 +15,7 @@
   const people = usePeople();
   const id = $derived(userIdOf(person));
   const name = $derived(person.name);
-  const mark = $derived(people.names.mark(id));
+  const mark = $derived(people.names.markOf(person));
   const handle = $derived(people.names.handle({ id, name }));
   const role = $derived(ranked ? people.of(id)?.role : undefined);
   const rank = $derived(role === "member" ? undefined : role);

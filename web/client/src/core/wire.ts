@@ -136,6 +136,23 @@ export interface AsideResult {
   readonly aside: Aside;
 }
 
+export interface AudioDroppedEvent {
+  /** In milliseconds. */
+  readonly duration: number;
+  /** `muted` includes a listener's role, a server mute and a timeout. */
+  readonly reason: "muted" | "not_in_room" | "queue_full";
+}
+
+export interface AudioGapEvent {
+  /** In milliseconds. */
+  readonly duration: number;
+}
+
+export interface AudioPlayedEvent {
+  /** How much has been played on this connection, in milliseconds. */
+  readonly played: number;
+}
+
 /** An administrative or security event. */
 export interface AuditEntry {
   readonly id: number;
@@ -434,6 +451,13 @@ export interface CheckResult {
   /** What was checked, in English. */
   readonly summary?: string;
   readonly findings: readonly CheckFinding[];
+}
+
+export interface ClearAudioResult {
+  /** How much of the bot's audio has been played on this connection, in milliseconds. */
+  readonly played: number;
+  /** How much was still queued, in milliseconds. */
+  readonly cleared: number;
 }
 
 export interface CommandEvent {
@@ -1430,6 +1454,8 @@ export interface Participant {
   readonly attributes: Readonly<Record<string, string>>;
   /** Their public key, in encrypted rooms and calls. */
   readonly keyPackage?: string;
+  /** A voice agent: a bot that receives the audio of the room; see `open_audio`. */
+  readonly agent?: true;
 }
 
 export interface ParticipantEvent {
@@ -2294,6 +2320,15 @@ export interface SoundsChangedEvent {
 export interface SoundsResult {
   /** The room's custom sounds, oldest first. Built-in sounds are not included. */
   readonly sounds: readonly Sound[];
+}
+
+export interface SpeakingEvent {
+  /** The participant's ID. */
+  readonly participant: string;
+  readonly user: User;
+  /** Identifies their frames, with `separate`. */
+  readonly csrc: number;
+  readonly speaking: boolean;
 }
 
 export interface Stayed {
@@ -3676,6 +3711,32 @@ export interface Methods {
     };
     readonly result: object;
   };
+  /**
+   * Makes this connection carry audio as 16-bit PCM in binary frames, in every room and call that
+   * it joins afterwards.
+   */
+  readonly open_audio: {
+    readonly params: {
+      /**
+       * The sample rate of the audio that the bot receives, in Hz: a multiple of 50 from 8000 to
+       * 48000.
+       */
+      readonly rate: number;
+      /** The sample rate of the audio that the bot sends. Default: `rate`. */
+      readonly sendRate?: number | null;
+      /**
+       * Sends each speaker's microphone separately, in place of the room's mix. Each frame then
+       * begins with their `csrc`.
+       */
+      readonly separate?: boolean | null;
+    };
+    readonly result: object;
+  };
+  /** Stops the bot's speech, and discards the audio that it has sent so far. */
+  readonly clear_audio: {
+    readonly params: object;
+    readonly result: ClearAudioResult;
+  };
   /** Lists the bot accounts. Requires the moderator or owner role. */
   readonly bots: {
     readonly params: object;
@@ -4916,6 +4977,17 @@ export interface Notices {
   readonly members_changed: MembersChangedEvent;
   /** A user sent this bot a command or pressed one of its buttons. */
   readonly command: CommandEvent;
+  /**
+   * Somebody has started or stopped speaking. It is in order with the audio, and goes only to
+   * connections with `open_audio`.
+   */
+  readonly speaking: SpeakingEvent;
+  /** The bot has read too slowly, and audio is missing at this point. */
+  readonly audio_gap: AudioGapEvent;
+  /** All audio that the bot has sent has been played. */
+  readonly audio_played: AudioPlayedEvent;
+  /** Audio that the bot has sent will not be played. */
+  readonly audio_dropped: AudioDroppedEvent;
   /** Changes to the room list, for watchers. Sent at most once a second. */
   readonly rooms: RoomsEvent;
   /** A persistent room's client-side settings. Sent on join and on every change. */

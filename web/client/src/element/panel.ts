@@ -193,7 +193,7 @@ export class Panel {
       item.remove();
       this.#shown.delete(id);
     }
-    for (const { id, name, muted, state } of shown) {
+    for (const { id, name, muted, state, agent } of shown) {
       let item = this.#shown.get(id);
       if (!item) {
         item = make("li");
@@ -203,7 +203,7 @@ export class Panel {
       const speaking = isSpeaking(id) && !muted;
       const away = state === "reconnecting";
       const look = ["person", speaking && "speaking", muted && "muted", away && "away"].filter(Boolean).join(" ");
-      const text = id === self ? words.you(name) : name;
+      const text = id === self ? words.you(name) : agent ? words.agent(name) : name;
       if (item.part.value === look && item.dataset["text"] === text) continue;
       item.part.value = look;
       item.dataset["text"] = text;

@@ -1,6 +1,6 @@
 /** Names, the member list and a user's menu. */
 export const people = {
-  marks: { guest: "guest", bot: "bot", phone: "phone", stream: "stream" },
+  marks: { guest: "guest", bot: "bot", agent: "listening bot", phone: "phone", stream: "stream" },
   ranks: { owner: "owner", moderator: "moderator" },
   marked: (name: string, note: string) => `${name} (${note})`,
   guestHint: "No account: anyone can choose this name.",

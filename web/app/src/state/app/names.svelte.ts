@@ -5,9 +5,9 @@ import { handleOf } from "../../text/handle";
 import { nameKey } from "../../text/name-key";
 import { kindOfUser } from "../../text/user-kind";
 
-export type UserMark = "guest" | "bot" | "phone" | "stream";
+export type UserMark = "guest" | "bot" | "agent" | "phone" | "stream";
 /** A user, or a participant or message that names its user ID as `user`. */
-export type Named = User | { readonly user: string; readonly name: string };
+export type Named = User | { readonly user: string; readonly name: string; readonly agent?: boolean };
 
 export const userIdOf = (person: Named): string => ("user" in person ? person.user : person.id);
 
@@ -34,6 +34,11 @@ export class Names {
     if (profile?.account) return profile.bot ? "bot" : undefined;
     const kind = kindOfUser(id);
     return kind !== "guest" || this.#metMember || kindOfUser(this.#ownId() ?? id) !== "guest" ? kind : undefined;
+  }
+
+  /** Like `mark`, for a person who may be a participant. */
+  markOf(person: Named): UserMark | undefined {
+    return "agent" in person && person.agent ? "agent" : this.mark(userIdOf(person));
   }
 
   /** Undefined unless another user has a similar name. */

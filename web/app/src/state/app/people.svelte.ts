@@ -4,7 +4,7 @@ import { SvelteMap, SvelteSet } from "svelte/reactivity";
 import { en, type Dictionary } from "../../i18n/en";
 import { hueOf } from "../../text/hue";
 import type { Connection } from "./connection.svelte";
-import { Names, userIdOf, type Named } from "./names.svelte";
+import { Names, type Named } from "./names.svelte";
 import type { VoiceClient } from "./voice-client";
 
 /** Lookups within this window are batched. */
@@ -39,7 +39,7 @@ export class People {
   /** A user's name as plain text, with what `PersonName` shows beside it. */
   label(person: Named): string {
     const t = this.#t().people;
-    const mark = this.names.mark(userIdOf(person));
+    const mark = this.names.markOf(person);
     const notes = [mark && t.marks[mark], this.names.handle(person)].filter((note) => note !== undefined);
     return notes.length > 0 ? t.marked(person.name, notes.join(" ")) : person.name;
   }
