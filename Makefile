@@ -291,7 +291,7 @@ bench-quick: ## Benchmarks: One short run without large rooms (2 min)
 
 .PHONY: bench-figures
 bench-figures: ## Benchmarks: Measure the server figures of cmd/bench/measurements.md (20 min)
-	$(MAKE) bench BENCH='50x1 50x3 20x3-open calls calls250 calls500 video video-paced joins idle1000 rush 1000x3 1000x3-mix 1500x3 4000x3-mix phone' \
+	$(MAKE) bench BENCH='50x1 50x3 20x3-open calls calls250 calls500 video video-paced joins idle1000 rush 1000x3 1000x3-mix 1500x3 4000x3-mix phone agents' \
 		BENCHFLAGS="--subjects=floor,lean --duration=3s --retries=1 $(BENCHFLAGS)"
 
 .PHONY: firewalls

@@ -69,6 +69,11 @@ const (
 	firstCallerShare   figure = "firstCallerPercent"   // of a core, for a room's mixer and its first caller, who talks
 	talkingCallerShare figure = "talkingCallerPercent" // of a core, for each further caller
 	mutedCallerShare   figure = "mutedCallerPercent"   //
+
+	agentShare     figure = "agentPercent" // of a core, for one conversation
+	toAgentDelay   figure = "toAgentMs"    // from a speaker's packet to the agent's PCM
+	fromAgentDelay figure = "fromAgentMs"  // from the agent's PCM to a listener's packet
+	clearDelay     figure = "clearMs"      // from clear_audio to the last packet
 )
 
 // String lists the figures.

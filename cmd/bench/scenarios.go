@@ -128,6 +128,8 @@ var scenarios = []*scenario{
 		plan: silent(1, 3), measure: measureMix},
 	{name: "phone", title: "3 speak, with G.711 callers", flags: phoneFlags, once: true,
 		plan: silent(1, 3), measure: measurePhone},
+	{name: "agents", title: "25 people talk with a voice agent each", flags: agentFlags, once: true,
+		plan: silent(1, 3), measure: measureAgents},
 	{name: "mixdown", title: "one hour, 5 speakers", once: true, measure: measureMixdown},
 	{name: "joins", title: "50 people join a room",
 		plan: silent(1, 50), measure: measureJoins},

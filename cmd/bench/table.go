@@ -59,6 +59,11 @@ var tables = []struct {
 		[]figure{firstCallerShare, talkingCallerShare, mutedCallerShare},
 	},
 	{
+		"Voice agents: % of a core per conversation / ms to the agent / from it / from clear_audio to the last packet",
+		"%.3g",
+		[]figure{agentShare, toAgentDelay, fromAgentDelay, clearDelay},
+	},
+	{
 		"Mixing a recording: CPU s / heap in KiB after one minute / at the end",
 		"%.0f",
 		[]figure{mixdownTime, heapAfterMinute, heapAfterHour},
