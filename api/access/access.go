@@ -5,6 +5,7 @@ package access
 
 import (
 	"cmp"
+	"strings"
 	"sync"
 	"time"
 
@@ -275,10 +276,10 @@ func (c *Checker) HasAccount(user string) bool {
 	return account.Rank != 0
 }
 
-// IsBot reports whether a user has a bot account.
+// IsBot reports whether a user has a bot account, or the ID of a voice agent.
 func (c *Checker) IsBot(user string) bool {
 	account, _ := c.facts.Account(user)
-	return account.Creator != ""
+	return account.Creator != "" || strings.HasPrefix(user, identity.AgentPrefix)
 }
 
 // RoleOf converts a participant's role.

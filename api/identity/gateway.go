@@ -19,3 +19,7 @@ func IsPhoneID(user string) bool { return phoneID.MatchString(user) }
 
 // IsGatewayID reports whether a user ID is that of a phone caller or a stream.
 func IsGatewayID(user string) bool { return IsPhoneID(user) || strings.HasPrefix(user, StreamPrefix) }
+
+// AgentPrefix begins the user ID of a voice agent with an access token. Callers can thus tell that it is a bot, wherever
+// it is connected.
+const AgentPrefix = "bot:"

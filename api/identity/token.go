@@ -247,6 +247,8 @@ func (ring keyring) verify(token string) (Token, error) {
 		return Token{}, fmt.Errorf("token: %s", CheckIdentifier("sub", claims.Subject).Message)
 	case ring.hasUser(claims.Subject) && !g.Admin: // it would be the host of all rooms that the key has created
 		return Token{}, errors.New("token: sub is the user ID of an API key, which needs hubbub.admin")
+	case g.Agent && !strings.HasPrefix(claims.Subject, AgentPrefix):
+		return Token{}, errors.New(`token: with hubbub.agent, sub must begin with "bot:", which marks it for callers`)
 	case !g.Role.Valid():
 		return Token{}, fmt.Errorf("token: no such role: %q, must be host, speaker or listener", g.Role)
 	case g.Whisper != "" && g.Whisper != WhisperNone && g.Whisper != WhisperRoom && g.Whisper != WhisperAny:

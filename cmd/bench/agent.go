@@ -126,7 +126,7 @@ func (sh *show) converse(
 	ctx context.Context, agentHears func([]byte), personHears func(client.Packet),
 ) (*client.Client, error) {
 	name := fmt.Sprint("talk-", len(sh.speakers))
-	token, err := identity.Token{User: name, Grants: identity.Grants{Room: name, Agent: true}}.
+	token, err := identity.Token{User: identity.AgentPrefix + name, Grants: identity.Grants{Room: name, Agent: true}}.
 		Sign(identity.APIKey{ID: "bench", Secret: agentSecret})
 	if err != nil {
 		return nil, err

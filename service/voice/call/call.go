@@ -58,7 +58,7 @@ type Access interface {
 	Watch(f func())
 	// IsRestricted reports whether a user is timed out, banned or disabled. It does not block.
 	IsRestricted(user string) bool
-	// IsBot reports whether a user has a bot account. It does not block.
+	// IsBot reports whether a user is a bot. It does not block.
 	IsBot(user string) bool
 }
 

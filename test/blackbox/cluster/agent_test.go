@@ -15,7 +15,7 @@ func TestAgentResumesAfterItsNodeDies(t *testing.T) {
 	dying, staying := c.members[0], c.members[1]
 	connect := func(n *node, user, resume string) *testclient.Agent {
 		a := n.endpoint().Agent(t, client.ConnectParams{
-			Token: testclient.Token(t, user, testclient.Grants{"agent": true}), Resume: resume,
+			Token: testclient.Token(t, "bot:"+user, testclient.Grants{"agent": true}), Resume: resume,
 		}, false)
 		a.In("tea")
 		return a

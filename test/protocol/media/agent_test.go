@@ -36,7 +36,7 @@ func startAgentServer(t *testing.T) *inprocess.Server {
 
 func agentToken(t *testing.T, user string) client.ConnectParams {
 	t.Helper()
-	return client.ConnectParams{Token: testclient.Token(t, user, testclient.Grants{"agent": true})}
+	return client.ConnectParams{Token: testclient.Token(t, "bot:"+user, testclient.Grants{"agent": true})}
 }
 
 func agentIn(t *testing.T, s *inprocess.Server, user, room string, separate bool) *testclient.Agent {
@@ -119,17 +119,17 @@ func TestAgentIsSubjectToBlocksMutesAndBans(t *testing.T) {
 	bot, other := agentIn(t, s, "bot", tea, false), agentIn(t, s, "other", tea, false)
 	other.Say(testclient.PCM(otherTone, 120_000))
 	bot.Hears(0, otherTone)
-	bot.MustCall("block", map[string]string{"user": "other"}, nil)
+	bot.MustCall("block", map[string]string{"user": other.User()}, nil)
 	wantWithout(bot, hostTone, otherTone)
 
 	bot.Say(testclient.PCM(callerTone, 60_000))
 	other.Hears(0, callerTone)
-	ada.MustModerate(client.Order{User: "bot", Action: "server_mute"})
+	ada.MustModerate(client.Order{User: bot.User(), Action: "server_mute"})
 	require.Greater(t, wantDropped(bot, "muted").Duration, 1000)
 	bot.Say(testclient.PCM(callerTone, 60_000))
 	wantWithout(other, hostTone, callerTone)
 
-	ada.MustModerate(client.Order{User: "bot", Action: "ban"})
+	ada.MustModerate(client.Order{User: bot.User(), Action: "ban"})
 	bot.WantClosed(client.CloseRemoved)
 	testclient.WantError(t, s.Agent(t, agentToken(t, "bot"), false).TryJoin(tea), 403)
 }
@@ -161,6 +161,7 @@ func TestAgentAnswersACall(t *testing.T) {
 	made := s.Owner(t, link).MustMakeBot("Reception")
 	bot, ada := s.Agent(t, client.ConnectParams{Token: made.Token}, false), s.Agent(t, agentToken(t, "ada"), false)
 	call := ada.MustRing(made.Bot.ID, "audio")
+	require.True(t, call.FromBot && call.ToBot)
 	bot.MustAccept(call.ID)
 	require.Equal(t, 409, bot.ErrorCode("join", map[string]string{"room": call.Room, "keyPackage": "AAAA"}))
 	bot.In(call.Room)
@@ -178,6 +179,14 @@ func TestAgentRefusals(t *testing.T) {
 	s := startAgentServer(t)
 	rate := func(hertz int) map[string]int { return map[string]int{"rate": hertz} }
 	require.Equal(t, 403, s.Member(t, "ada", nil).ErrorCode("open_audio", rate(16000)))
+	require.Equal(
+		t,
+		401,
+		s.ConnectErrorCode(
+			t,
+			client.ConnectParams{Token: testclient.Token(t, "ada", testclient.Grants{"agent": true})},
+		),
+	)
 	late := s.Connect(t, agentToken(t, "late"))
 	require.Equal(t, 400, late.ErrorCode("open_audio", rate(11025)))
 	require.Equal(t, 409, late.In(tea).ErrorCode("open_audio", rate(16000)))

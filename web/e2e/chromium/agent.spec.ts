@@ -2,6 +2,8 @@ import { expect, test } from "../src/fixtures.ts";
 import { expectToHear } from "../src/hearing.ts";
 import { ask, House } from "../src/house.ts";
 
+test.use({ serverOptions: { flags: ["--limits=off"] } });
+
 /** Starts a voice agent that sends back every frame, in a room or else in any call. */
 function echo({ token, room }: { token: string; room?: string }): void {
   const socket = new WebSocket(`${location.origin.replace("http", "ws")}/v1/signal`);
@@ -38,5 +40,22 @@ test("a voice agent is marked as listening, hears a browser and is heard by it",
   await program.page.goto(server.url);
   await program.page.evaluate(echo, { token, room: "tea" });
   await expect(ada.get("agent-mark").first()).toHaveAttribute("data-text", "listening bot");
+  await expectToHear(ada, [ada.tone]);
+});
+
+test("a voice agent answers a call", async ({ person, server }) => {
+  const ada = await person("Ada", { viewport: { width: 1280, height: 800 } });
+  await new House(server).settle(ada);
+  const [{ token, bot }] = (await ask(ada.page, [["make_bot", { name: "Echo" }]])) as [
+    { token: string; bot: { id: string } },
+  ];
+  const program = await person("Program");
+  await program.page.goto(server.url);
+  await program.page.evaluate(echo, { token });
+  await ask(ada.page, [["whisper", { to: bot.id, text: "Hello" }]]);
+  await ada.page.getByRole("navigation").getByText("Echo").first().click();
+  await ada.get("conversation-call").click();
+  await ada.get("confirm").click();
+  await expect(ada.get("encryption")).toHaveAttribute("data-state", "off");
   await expectToHear(ada, [ada.tone]);
 });

@@ -1,4 +1,4 @@
-/** The kind of user that the server generates such an ID for. A guest who signs up keeps theirs. */
-export function kindOfUser(id: string): "guest" | "phone" | "stream" | undefined {
-  return /^(guest(?=-)|(phone|stream)(?=:))/u.exec(id)?.[0] as ReturnType<typeof kindOfUser>;
+/** The kind of user that has such an ID. A guest who signs up keeps theirs. */
+export function kindOfUser(id: string): "guest" | "phone" | "stream" | "bot" | undefined {
+  return /^(guest(?=-)|(phone|stream|bot)(?=:))/u.exec(id)?.[0] as ReturnType<typeof kindOfUser>;
 }

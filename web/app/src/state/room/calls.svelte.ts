@@ -5,6 +5,7 @@ import type { Connection } from "../app/connection.svelte";
 import type { CurrentCall, Navigation } from "./navigation.svelte";
 import type { Page } from "../app/page.svelte";
 import { suspendedCall } from "../app/suspended";
+import { kindOfUser } from "../../text/user-kind";
 
 /** How a call ended. */
 export type OutcomeKind =
@@ -101,7 +102,8 @@ export class Calls {
 
   async place(person: User, media: CallMedia = "audio"): Promise<void> {
     // A bot may answer before the user has read what the ringing dialog says.
-    if (this.#page.labels.of(person.id)?.bot && !(await this.#confirmUnencrypted(person))) return;
+    const bot = this.#page.labels.of(person.id)?.bot === true || kindOfUser(person.id) === "bot";
+    if (bot && !(await this.#confirmUnencrypted(person))) return;
     if (this.outgoing || this.current || this.accepting) return;
     this.outgoing = { person, media };
     this.#shelveOutcome();
