@@ -266,6 +266,7 @@ func addUserAdministration(
 ) (*useradmin.Service, *tokenusers.Service) {
 	admin := useradmin.New(useradmin.Config{
 		DB:           b.cfg.Storage,
+		Grants:       users.grants,
 		Accounts:     core.service,
 		Address:      b.cfg.Address,
 		Origins:      signal.Origins,

@@ -35,13 +35,23 @@ func addRoomAccess(b *base, users userArea, rooms roomArea) {
 		Grants:       users.grants,
 		Access:       users.access,
 		Catalog:      rooms.catalog,
-		Tokens:       b.tokens,
+		Tokens:       backendTokens{b.tokens, b.cfg.OwnKey},
 		Hub:          b.hub,
 		Account:      b.sources.accountOf,
 		StaffAndBots: accountdb.New(b.cfg.Storage).StaffAndBots,
 		Roster:       rooms.live.Roster,
 	}).Module())
 }
+
+// backendTokens does not count a key that the server has generated for its own invitations.
+type backendTokens struct {
+	roomaccess.Tokens
+
+	ownKey bool
+}
+
+// HaveTokens implements [roomaccess.Tokens].
+func (t backendTokens) HaveTokens() bool { return !t.ownKey && t.Tokens.HaveTokens() }
 
 // addTimeouts needs a database.
 func addTimeouts(b *base, users userArea, rooms roomArea, state *userstate.Service) {

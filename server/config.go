@@ -46,11 +46,11 @@ type Config struct {
 	Audience    []string          // this server's names in the "aud" of access tokens; none: "aud" is not checked
 	Guests      bool              // allow clients without a token although there are keys
 	ClusterKeys [][]byte          // the first signs resume tokens and all verify them; random if empty
-	// AutomaticHosts makes the first participant whose token has no role the room's host. It is implied if there are no
-	// keys.
-	AutomaticHosts bool
-	Origins        []string // allowed in addition to the server's own, see cors.Match. Reload replaces them
-	Proxies        clientip.Trusted
+	// OwnKey means that the server has generated Keys, so no backend has them. As without keys, the first participant
+	// whose token has no role becomes the room's host.
+	OwnKey  bool
+	Origins []string // allowed in addition to the server's own, see cors.Match. Reload replaces them
+	Proxies clientip.Trusted
 
 	Grace      time.Duration // grace period for resuming a broken connection
 	Slots      int           // audio slots of one participant

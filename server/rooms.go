@@ -39,7 +39,7 @@ func newRooms(b *base, users userArea, hooks webhooks, speech speechArea) roomAr
 		Limit:         b.cfg.RoomLimit,
 		Quality:       b.cfg.RoomQuality,
 		Grace:         b.cfg.Grace,
-		Guests:        len(b.cfg.Keys) == 0 || b.cfg.AutomaticHosts,
+		Guests:        len(b.cfg.Keys) == 0 || b.cfg.OwnKey,
 		Encoder:       objects.Encoder{},
 		Policy:        b.back.policyOf,
 		Restriction:   restrictions(users.records, &b.back.catalog),

@@ -191,7 +191,7 @@ func serve(
 		ClusterKeys:     cfg.ClusterKeys(),
 		Logger:          log,
 		ICEServers:      publicLn.iceServers,
-		AutomaticHosts:  cfg.OwnKey,
+		OwnKey:          cfg.OwnKey,
 		OIDC:            cfg.OIDC.Provider(),
 
 		Rules:            accounts.Rules{RoomCreation: cfg.RoomCreation, Transcription: cfg.Transcribers},

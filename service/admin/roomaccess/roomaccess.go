@@ -42,13 +42,21 @@ type Catalog interface {
 	Log(name string, by identity.Identity, action, detail string)
 }
 
+// Tokens says who can connect without an account. No method blocks.
+type Tokens interface {
+	// HaveTokens reports whether a backend can sign access tokens.
+	HaveTokens() bool
+	// HaveGuests reports whether clients may connect without a token.
+	HaveGuests() bool
+}
+
 // Config holds the dependencies of a Service. All are required.
 type Config struct {
 	DB      *storage.DB
 	Grants  *grants.Table
 	Access  Access
 	Catalog Catalog
-	Tokens  *identity.Tokens
+	Tokens  Tokens
 	Hub     *online.Hub
 	// Account returns the state of an account. It must not block.
 	Account func(user string) (_ access.Account, known bool)

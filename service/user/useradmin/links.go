@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"hubbub/api/caller"
+	"hubbub/api/grants"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
 	"hubbub/internal/cors"
@@ -43,9 +44,11 @@ type linkObject struct {
 	Maker string `json:"maker,omitempty"`
 	// The full URL, for the creator of a `copyable` invitation.
 	Link string `json:"link,omitempty"`
+	// For an invitation: whose rights it has now, how it was used, and whether it is suspended.
+	Grant *grants.Object `json:"grant,omitempty"`
 }
 
-func (s *Service) linksOnWire(c caller.Caller, links []accountdb.Link) []linkObject {
+func (s *Service) linksOnWire(c caller.Caller, links []accountdb.Link, invitations []grants.Grant) []linkObject {
 	all := make([]linkObject, len(links))
 	for i, l := range links {
 		all[i] = linkObject{
@@ -58,12 +61,25 @@ func (s *Service) linksOnWire(c caller.Caller, links []accountdb.Link) []linkObj
 			l.CreatedAt.UnixMilli(),
 			l.Issuer.User,
 			"",
+			nil,
+		}
+		if at := slices.IndexFunc(invitations, func(g grants.Grant) bool { return g.ID == l.ID }); at >= 0 {
+			all[i].Grant = s.describe(invitations[at], l.Rooms)
 		}
 		if l.Secret != "" && l.Issuer.User == c.User.ID {
 			all[i].Link = s.address(c.Origin) + joinPath + l.Secret
 		}
 	}
 	return all
+}
+
+// describe reports an invitation as suspended also if its issuer has lost one of its rooms, since it then admits nobody.
+func (s *Service) describe(g grants.Grant, rooms []string) *grants.Object {
+	object := s.cfg.Grants.Describe([]grants.Grant{g})[0]
+	for _, g.Room = range rooms {
+		object.Suspended = object.Suspended || !s.cfg.Grants.Works(g)
+	}
+	return &object
 }
 
 // linkParams are a NewLink of the protocol: the link to create.
@@ -196,10 +212,15 @@ type linksResult struct {
 
 func (s *Service) listLinks(ctx context.Context, c caller.Caller) (any, error) {
 	found, err := s.store.Links(ctx, time.Now())
-	return linksResult{s.linksOnWire(c, found)}, err
+	if err != nil {
+		return nil, err
+	}
+	s.cfg.Grants.AwaitUses(ctx, "")
+	invitations, err := s.cfg.Grants.In(ctx, "")
+	return linksResult{s.linksOnWire(c, found, invitations)}, err
 }
 
-// links lists the valid invitations and reset links. Requires the moderator or owner role.
+// links lists the unexpired invitations and reset links. Requires the moderator or owner role.
 func (s *Service) links(ctx context.Context, c caller.Caller, _ struct{}) (caller.Continuation, error) {
 	return s.cfg.Accounts.Confirmed(ctx, c, policy.ManageAccounts, func(ctx context.Context) (any, error) {
 		return s.listLinks(ctx, c)

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 
 	"hubbub/api/caller"
+	"hubbub/api/grants"
 	"hubbub/api/identity"
 	"hubbub/api/module"
 	"hubbub/api/wire"
@@ -35,6 +36,7 @@ type Accounts interface {
 type Config struct {
 	DB       *storage.DB
 	Accounts Accounts
+	Grants   *grants.Table
 	// Address is the web app's public URL, with a trailing slash.
 	Address string
 	// Origins returns the allowed CORS origins; "*" allows all.

@@ -1107,6 +1107,8 @@ export interface Link {
   readonly maker?: string;
   /** The full URL, for the creator of a `copyable` invitation. */
   readonly link?: string;
+  /** For an invitation: whose rights it has now, how it was used, and whether it is suspended. */
+  readonly grant?: AccessGrant;
 }
 
 export interface LinksResult {
@@ -3530,7 +3532,7 @@ export interface Methods {
     };
     readonly result: NewLinkResult;
   };
-  /** Lists the valid invitations and reset links. Requires the moderator or owner role. */
+  /** Lists the unexpired invitations and reset links. Requires the moderator or owner role. */
   readonly links: {
     readonly params: object;
     readonly result: LinksResult;
