@@ -23,11 +23,29 @@ test.each([
     admin: () => false,
     timedOut: () => false,
     hosts: () => true,
+    excludesModerators: () => false,
     profileOf: () => ({ role: theirs }) as Person,
   });
   expect([authority.mayBanFromRoom("u", "tea"), authority.mayTimeOut("u"), authority.mayBanFromServer("u")]).toEqual(
     expected,
   );
+});
+
+test.each([
+  ["member", "moderator", true],
+  ["member", "owner", false],
+  ["moderator", "owner", false],
+] as const)("in a room that excludes moderators, a host who is a %s restricts a %s: %s", (role, theirs, expected) => {
+  const authority = new Authority({
+    role: () => role,
+    admin: () => false,
+    timedOut: () => false,
+    hosts: () => true,
+    excludesModerators: (room) => room === "vault",
+    profileOf: () => ({ role: theirs }) as Person,
+  });
+  expect([authority.mayRestrict("u", "vault"), authority.isImmune("u", "vault")]).toEqual([expected, !expected]);
+  expect(authority.mayRestrict("u", "tea")).toBe(false);
 });
 
 describe("a ban", () => {

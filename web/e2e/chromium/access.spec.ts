@@ -1,7 +1,9 @@
+import { expectAccessible } from "../src/accessible.ts";
 import { expect, test } from "../src/fixtures.ts";
 import { ask, House } from "../src/house.ts";
 import { moderate } from "../src/person-menu.ts";
 import type { Person } from "../src/person.ts";
+import { serverMenu } from "../src/server-menu.ts";
 
 const viewport = { width: 1280, height: 720 };
 const REFUSED = /the server responded with a status of 40[0-9]/;
@@ -12,6 +14,11 @@ async function openSection(person: Person, section: string): Promise<void> {
   await person.get("room-row").click();
   await person.get("room-settings").click();
   await person.get(`room-${section}`).click();
+}
+
+async function idOf(person: Person): Promise<string> {
+  const [{ account }] = (await ask(person.page, [["account", {}]])) as [{ account: { id: string } }];
+  return account.id;
 }
 
 test("a host sees who came by an invite, and revokes it", async ({ person, server }) => {
@@ -35,7 +42,9 @@ test("a host sees who came by an invite, and revokes it", async ({ person, serve
   gus.watch.allow(REFUSED);
   await ada.get("revoke-grant").click();
   await ada.get("confirm").click();
-  await expect(gus.get("ended")).toBeVisible();
+  await expect(gus.get("ended")).toContainText("Your invite was revoked");
+  await expect(gus.get("ended-primary")).toHaveText("Sign in");
+  await expect(ada.get("access-summary")).toBeFocused();
   await expect(ada.get("grant")).toHaveCount(0);
   await expect(ada.get("reader")).toHaveCount(1);
 });
@@ -73,4 +82,92 @@ test("a ban offers to revoke the invite that its target came by", async ({ perso
   await ada.get("confirm").click();
   await expect(ada.get("confirm-dialog")).toHaveCount(0);
   expect(await ask(ada.page, [["links", {}]])).toEqual([{ links: [] }]);
+});
+
+test("making a room private names who stays, and removes those unticked", async ({ person, server }) => {
+  const [ada, ben] = [await person("Ada", { viewport }), await person("Ben", { viewport })];
+  const house = new House(server);
+  await house.settle(ada);
+  await ask(ada.page, [["make_room", { name: "den", enter: "members" }]]);
+  await house.settle(ben, "/r/den");
+  await ben.get("join-voice").click();
+  await ben.expectConnected();
+  await openSection(ada, "access");
+  await ada.get("room-enter-invited").check();
+  await ada.get("save-room").click();
+  await expectAccessible(ada.page);
+  await ada.page.getByRole("checkbox", { name: "Ben In the room now" }).uncheck();
+  ben.watch.allow(REFUSED);
+  await ada.get("confirm").click();
+  await expect(ada.get("toast")).toHaveText("Saved.");
+  await ada.get("room-readers").click();
+  await expect(ada.get("reader")).toHaveCount(1);
+});
+
+test("a host removes a moderator from a room that keeps moderators out", async ({ person, server }) => {
+  const [ada, ben, mo] = [await person("Ada"), await person("Ben", { viewport }), await person("Mo")];
+  const house = new House(server);
+  for (const member of [ada, ben, mo]) await house.settle(member);
+  const user = await idOf(mo);
+  await ask(ada.page, [
+    ["change_person", { user, role: "moderator" }],
+    ["make_room", { name: "vault", enter: "invited" }],
+    ["set_room_role", { room: "vault", user: await idOf(ben), role: "host" }],
+    ["set_room_role", { room: "vault", user, role: "speaker" }],
+  ]);
+  await openSection(ben, "access");
+  await ben.get("room-exclude").check();
+  await ben.get("save-room").click();
+  await expect(ben.get("keep-reader")).toHaveAccessibleName(/^Mo.*Server moderator/);
+  await ben.get("confirm").click();
+  await expect(ben.get("toast")).toHaveText("Saved.");
+  await ben.get("room-people").click();
+  await expect(ben.page.locator("[data-name=Mo]").getByTestId("room-role")).toBeEnabled();
+  await ben.get("room-readers").click();
+  const row = ben.page.locator("[data-testid=reader][data-name=Mo]");
+  await expect(row.getByTestId("remove-reader")).toBeVisible();
+});
+
+test("a moderator's invites can be kept when they lose their rights, or restored later", async ({ person, server }) => {
+  const [ada, mo] = [await person("Ada", { viewport }), await person("Mo")];
+  const house = new House(server);
+  for (const member of [ada, mo]) await house.settle(member);
+  await ask(ada.page, [["change_person", { user: await idOf(mo), role: "moderator" }]]);
+  const invite = ["make_link", { kind: "invite" }] as const;
+  await ask(mo.page, [invite, invite]);
+  mo.watch.allow(REFUSED);
+  await serverMenu(ada, "people");
+  await ada.get("manage").click();
+  await ada.get("account-role").selectOption("member");
+  await expect(ada.get("keep-grant")).toHaveCount(2);
+  await ada.get("confirm-cancel").click();
+  await expect(ada.get("account-role")).toHaveValue("moderator");
+  await ada.get("toggle-account").click();
+  await ada.get("keep-grant").first().check();
+  await ada.get("confirm").click();
+  await expect(ada.get("toggle-account")).toContainText("Enable");
+  await ada.get("house-invitations").click();
+  await expect(ada.get("open-link")).toContainText([/by Ada/, /Suspended.*by Mo/s, /by Ada.*1 use/s]);
+  await ada.get("adopt-grant").click();
+  await expect(ada.get("open-link").filter({ hasText: "by Ada" })).toHaveCount(3);
+});
+
+test("another expiry replaces an invite, unless it was copied", async ({ person, server }) => {
+  const ada = await person("Ada", { viewport });
+  await new House(server).settle(ada);
+  await ask(ada.page, [["make_room", { name: "den", enter: "members" }]]);
+  await ada.get("room-row").click();
+  await ada.get("room-invite").click();
+  async function expireAfter(label: string, valid: number): Promise<void> {
+    const earlier = await ada.get("invite-link").inputValue();
+    await ada.get("invite-end").selectOption({ label });
+    await expect(ada.get("invite-link")).not.toHaveValue(earlier);
+    await expect(ada.get("invite-end")).toBeEnabled();
+    expect(await ask(ada.page, [["room_access", { room: "den" }]])).toMatchObject([{ grants: Array(valid).fill({}) }]);
+  }
+  await expireAfter("1 year", 1);
+  await expireAfter("1 hour", 1);
+  await ada.get("invite-copy").click();
+  await expireAfter("1 year", 2);
+  await expect(ada.get("invite-earlier")).toBeVisible();
 });

@@ -66,6 +66,7 @@ test("a raid is cleaned up from the Members page", async ({ person, server }) =>
     await expectAccessible(ada.page);
     await ada.get("ban-selected").click();
     await expect(ada.get("confirm-dialog")).toContainText("Ban 4 members");
+    await expect(ada.get("ban-names")).toContainText(/raider/iu);
     await ada.get("confirm").click();
     await expect(ada.page.locator("[data-testid=account][data-state=disabled]")).toHaveCount(4);
     await expect(ben.get("chat-message")).toHaveText([/The rules/u]);

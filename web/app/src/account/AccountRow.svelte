@@ -8,6 +8,8 @@
   import Row from "../ui/Row.svelte";
   import { FormRequest } from "../state/app/form-request.svelte";
   import { cleanupWords } from "../i18n/cleanup-words";
+  import { accessWords } from "../i18n/access-words";
+  import ConfirmWithLinks from "../moderation/ConfirmWithLinks.svelte";
   import { inviteCode } from "../text/invite-code";
   import { dataWords } from "../i18n/data-words";
   import CreatedLink from "./CreatedLink.svelte";
@@ -35,6 +37,7 @@
   const t = $derived(language.t.house);
   const attempt = new FormRequest(() => language.t.account.problem);
   const id = $props.id();
+  let withLinks = $state<ConfirmWithLinks>();
   let open = $state(false);
   let link = $state("");
   let request = $state<"export" | "remove">();
@@ -57,8 +60,14 @@
     });
   async function disable() {
     const words = language.t.confirm.disableAccount;
-    if (!(await confirm({ ...words, title: words.title(people.label(person)) }))) return;
-    await change({ state: "disabled" });
+    const question = { ...words, title: words.title(people.label(person)) };
+    if (await withLinks?.ask(question, { user: person.id, demoted: false })) await change({ state: "disabled" });
+  }
+  async function changeRole(select: HTMLSelectElement) {
+    const role = select.value as NonNullable<Account["role"]>;
+    const question = accessWords(language.locale).demote(people.label(person), t.role[role]);
+    const confirmed = role !== "member" || (await withLinks?.ask(question, { user: person.id, demoted: true }));
+    if (!confirmed || !(await change({ role }))) select.value = person.role ?? "member";
   }
   async function resetProfile() {
     if (await confirm({ ...resetWords, title: resetWords.title(people.label(person)) }))
@@ -123,7 +132,8 @@
             class="input"
             data-testid="account-role"
             disabled={attempt.busy}
-            bind:value={() => person.role ?? "member", (role) => void change({ role })}
+            value={person.role ?? "member"}
+            onchange={(event) => changeRole(event.currentTarget)}
           >
             {#each ["member", "moderator", "owner"] as const as role (role)}<option value={role}>
                 {t.role[role]}
@@ -173,6 +183,7 @@
           </button>
         </div>
       {/if}
+      <ConfirmWithLinks bind:this={withLinks} />
       {#if request}<DataRequest {person} kind={request} {onremoved} onclose={() => (request = undefined)} />{/if}
     </div>
   {/if}

@@ -74,11 +74,11 @@
     }
   }
 
-  /** Also selects those that are not loaded, or wait for approval. */
+  /** Also selects the matches that are not loaded, or wait for approval. */
   const selectInvite = (invite: string) =>
     attempt.run(async () => {
       for (let after = "", full = true; full;) {
-        const page = await connection.client!.accounts.list({ invite, after });
+        const page = await connection.client!.accounts.list({ invite, after, search: search.trim() });
         selection.add(page);
         [after, full] = [page.at(-1)?.login ?? "", page.length === pageSize];
       }

@@ -49,7 +49,7 @@
 
   function signedOut() {
     const { place } = navigation;
-    if (place.kind === "ended" && place.reason === "unauthorized") navigation.go({ kind: "lobby" });
+    if (place.kind === "ended" && ["unauthorized", "revoked"].includes(place.reason)) navigation.go({ kind: "lobby" });
     const { own } = language.t.account;
     toasts.show(connection.banned ? own.banned : own.signedOutElsewhere);
   }

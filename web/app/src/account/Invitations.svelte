@@ -1,6 +1,8 @@
 <script lang="ts">
   import type { Link } from "@hubbub/client";
   import { onMount } from "svelte";
+  import { titleOfGrant } from "../room-settings/grant-text";
+  import GrantRow from "../room-settings/GrantRow.svelte";
   import { useConfirm } from "../state/use-confirm";
   import { useConnection, useHome, usePage, usePeople } from "../state/context";
   import { copy } from "../ui/copy";
@@ -32,6 +34,7 @@
   let uses = $state(0);
   let ttl = $state(7 * day);
   let rooms = $state<string[]>([]);
+  let heading = $state<HTMLElement>();
   let made = $state("");
   let links = $state.raw<readonly Link[]>();
   /** The invite-only rooms that an invitation can unlock. */
@@ -61,23 +64,57 @@
     const words = language.t.confirm.revokeLink;
     if (!(await confirm({ ...words, text: words.text(titleOf(link)) }))) return;
     await attempt.run(async () => (links = await connection.client!.accounts.removeLink(link.id)));
+    heading?.focus({ preventScroll: true });
   }
 
-  function titleOf({ kind, user, uses: left }: Link): string {
+  async function restore({ id }: Link) {
+    await attempt.run(() => connection.client!.lastingRooms.adopt(undefined, [id]).then(read));
+    heading?.focus({ preventScroll: true }); // the button that had the focus is gone
+  }
+
+  function titleOf({ kind, user, grant }: Link): string {
     const name = user === undefined ? undefined : people.of(user)?.name;
-    if (kind === "reset" && name) return t.resetFor(name);
-    return kind === "invite" && left !== undefined ? `${t.kind.invite} · ${t.left(left)}` : t.kind[kind];
+    return grant ? titleOfGrant(grant, language) : kind === "reset" && name ? t.resetFor(name) : t.kind[kind];
   }
 
-  function subtitleOf({ createdAt, expires, rooms: opens }: Link): string {
-    const parts = [
-      expires === undefined ? t.noEnd : t.ends(language.when.until(expires, Date.now())),
-      t.madeAt(language.when.ago(createdAt, Date.now())),
-    ];
-    if (opens.length > 0) parts.push(language.list(opens.map((room) => titles.of(room))));
-    return parts.join(" · ");
+  function subtitleOf({ createdAt, expires }: Link): string {
+    const end = expires === undefined ? t.noEnd : t.ends(language.when.until(expires, Date.now()));
+    return `${t.madeAt(language.when.ago(createdAt, Date.now()))} · ${end}`;
+  }
+
+  function notesOf({ uses: left, expires, rooms: opens }: Link): string[] {
+    return [
+      expires === undefined ? t.noEnd : "",
+      left === undefined ? "" : t.left(left),
+      language.list(opens.map((room) => titles.of(room))),
+    ].filter(Boolean);
   }
 </script>
+
+{#snippet buttons(link: Link, label: string)}
+  {#if link.link}
+    {@const address = link.link}
+    <button
+      type="button"
+      class="button quiet"
+      data-testid="copy-link"
+      aria-label="{t.copy}: {label}"
+      onclick={async () => ((await copy(address)) ? toasts.show(t.copied) : (made = address))}
+    >
+      {t.copy}
+    </button>
+  {/if}
+  <button
+    type="button"
+    class="button quiet"
+    data-testid="end-link"
+    aria-label={t.endLink(label)}
+    disabled={attempt.busy}
+    onclick={() => end(link)}
+  >
+    {t.end}
+  </button>
+{/snippet}
 
 <form {onsubmit}>
   <div>
@@ -117,36 +154,29 @@
 </form>
 
 <section>
-  <h3>{t.links}</h3>
+  <h3 tabindex="-1" bind:this={heading}>{t.links}</h3>
   {#if links}
     <ul>
       {#each links as link (link.id)}
-        <Row title={titleOf(link)} line={subtitleOf(link)} data-testid="open-link" data-kind={link.kind}>
-          {#snippet tools()}
-            {#if link.link}
-              {@const address = link.link}
-              <button
-                type="button"
-                class="button quiet"
-                data-testid="copy-link"
-                aria-label="{t.copy}: {titleOf(link)}"
-                onclick={async () => ((await copy(address)) ? toasts.show(t.copied) : (made = address))}
-              >
-                {t.copy}
-              </button>
-            {/if}
-            <button
-              type="button"
-              class="button quiet"
-              data-testid="end-link"
-              aria-label={t.endLink(titleOf(link))}
-              disabled={attempt.busy}
-              onclick={() => end(link)}
-            >
-              {t.end}
-            </button>
-          {/snippet}
-        </Row>
+        {@const { grant, kind } = link}
+        {#if grant}
+          {@const creator = grant.by === undefined ? undefined : people.of(grant.by)}
+          <GrantRow
+            {grant}
+            creator={creator && people.label(creator)}
+            notes={notesOf(link)}
+            busy={attempt.busy}
+            onrestore={() => restore(link)}
+            data-testid="open-link"
+            data-kind={kind}
+          >
+            {#snippet actions(label)}{@render buttons(link, label)}{/snippet}
+          </GrantRow>
+        {:else}
+          <Row title={titleOf(link)} line={subtitleOf(link)} data-testid="open-link" data-kind={kind}>
+            {#snippet tools()}{@render buttons(link, titleOf(link))}{/snippet}
+          </Row>
+        {/if}
       {:else}
         <li class="none">{t.noLinks}</li>
       {/each}

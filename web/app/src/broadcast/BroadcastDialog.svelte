@@ -158,7 +158,7 @@
           {#each settings.listeners as { user } (user.id)}
             <div class="key" data-testid="broadcast-listener">
               <strong class="cut"><PersonName person={user} /></strong>
-              {#if authority.mayRestrict(user.id)}
+              {#if authority.mayRestrict(user.id, roomInfo.name)}
                 <button
                   type="button"
                   class="button"

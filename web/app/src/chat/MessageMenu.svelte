@@ -34,7 +34,7 @@
   const connection = useConnection();
   const mayWrite = $derived(connection.userState?.timeoutUntil === undefined);
   const author = $derived({ id: entry.user, name: entry.name });
-  const mayRemove = $derived(entry.own || (mayDelete && authority.mayRestrict(entry.user)));
+  const mayRemove = $derived(entry.own || (mayDelete && authority.mayRestrict(entry.user, chat.conversation?.room)));
   const t = $derived(page.language.t.chat);
   const quick = ["👍️", "❤️", "😂", "🎉", "😮", "🙏"];
   let asking = $state<"delete" | "preview" | "reactions" | null>(null);

@@ -36,6 +36,7 @@
     banned: "home",
     forbidden: "home",
     unauthorized: "sign-in",
+    revoked: "sign-in",
   };
   const step = $derived(steps[reason]);
   const label = $derived(
@@ -57,7 +58,7 @@
 
   // Discard a rejected access token, which would block all other rooms too.
   $effect(() => {
-    if (reason !== "unauthorized" || !page.claims) return;
+    if (step !== "sign-in" || !page.claims) return;
     page.discardToken();
     connection.close();
   });

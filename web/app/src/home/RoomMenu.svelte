@@ -93,7 +93,7 @@
       {t.sidebar.disconnect}
     </MenuItem>
   {/if}
-  {#if room.lasting?.enter === "invited" && room.lasting.role && !home.isModerator}
+  {#if room.lasting?.enter === "invited" && room.lasting.role && !home.moderates(room.name)}
     <MenuItem icon="close" colour="alarm" testid="menu-leave-room" onclick={leaveRoom}>
       {t.confirm.leavePrivateRoom.yes}
     </MenuItem>

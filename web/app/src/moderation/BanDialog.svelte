@@ -53,6 +53,7 @@
     return [t.serverTitle(name), (person.account ?? people.of(person.id)?.account) ? t.accountText : t.guestText];
   });
 
+  const maxNames = 20;
   const hours = [0, 1, 6, 12, 24, 72, 168];
   const periods = $derived(
     hours.map((value) => ({
@@ -83,7 +84,7 @@
     const members = await connection.client!.lastingRooms.people(room).catch(() => []);
     added = members
       .filter(({ by, user }) => by?.id === person.id && user.id !== person.id)
-      .filter(({ role }) => role !== "banned" && (role !== "host" || home.isModerator))
+      .filter(({ role }) => role !== "banned" && (role !== "host" || home.moderates(room)))
       .map(({ user }) => people.label(user));
   });
 
@@ -120,6 +121,14 @@
   onyes={submit}
   {onclose}
 >
+  {#if several}
+    <p data-testid="ban-names">
+      {words.names(
+        users.slice(0, maxNames).map((user) => people.label(user)),
+        users.length,
+      )}
+    </p>
+  {/if}
   {#if mayRoom && mayServer && !incomplete}
     <Segments
       legend={t.from}

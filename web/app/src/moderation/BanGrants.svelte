@@ -9,10 +9,12 @@
     /** The room that they are banned from, or undefined for the server. */
     room: string | undefined;
     /** The room whose PIN the dialog offers to replace. */
-    pinOf: string | undefined;
+    pinOf?: string | undefined;
+    /** They only lose a role, so the links that they know are not listed. */
+    demoted?: boolean;
   }
-  /** Lists the invites and links that a ban ends, and those that the users could come back with. */
-  let { users, room, pinOf }: Props = $props();
+  /** Lists the invites and links that a ban or the loss of a role ends, and those that the users could come back with. */
+  let { users, room, pinOf, demoted = false }: Props = $props();
   const { language } = usePage();
   const connection = useConnection();
   const t = $derived(accessWords(language.locale));
@@ -51,9 +53,9 @@
   }
 </script>
 
-<GrantChoices grants={affected?.issued ?? []} {room} hint={t.banIssued} bind:chosen={kept} />
+<GrantChoices grants={affected?.issued ?? []} {room} hint={demoted ? t.roleIssued : t.banIssued} bind:chosen={kept} />
 <GrantChoices
-  grants={known}
+  grants={demoted ? [] : known}
   {room}
   legend={t.alsoRevoke}
   hint={t.banKnown}

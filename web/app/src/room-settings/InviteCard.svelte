@@ -39,6 +39,9 @@
   let ttl = $state(7 * day);
   let link = $state.raw<RoomLink>();
   let copied = $state(false);
+  /** Whether the link may have got further than the clipboard, where the next one replaces it. */
+  let shared = false;
+  let earlierWorks = $state(false);
   const phone = $derived(connection.client?.phone);
   const locked = $derived(navigation.room === room && roomInfo?.locked === true);
   const key = $derived(navigation.room === room ? roomInfo?.key : keys.of(room));
@@ -46,7 +49,7 @@
   const accessText = $derived(accessWords(language.locale));
   /** A link to a private room is made only on request. */
   // svelte-ignore state_referenced_locally -- initial value
-  let offersMembers = $state(lasting?.enter === "invited" && (lasting.role === "host" || home.isModerator));
+  let offersMembers = $state(lasting?.enter === "invited" && (lasting.role === "host" || home.moderates(room)));
   const words = $derived.by(() => {
     if (offersMembers) return accessText.privateRoom;
     if (!link) return attempt.problem ? "" : t.makingLink;
@@ -64,20 +67,35 @@
     const { client } = connection;
     if (!client) return;
     copied = offersMembers = false;
+    const [earlier, unshared] = [link, !shared];
     await attempt.run(
       async () => {
         const making = createRoomLink(room, client, lasting, ttl, key);
         copied = await copy(making.then(({ url: address }) => address));
         link = await making;
+        const replaced = unshared && home.mayManage(room) ? earlier?.grant : undefined;
+        shared = !document.hasFocus();
+        if (replaced) await client.lastingRooms.revoke(room, { grants: [replaced] });
+        else earlierWorks = earlier !== undefined;
       },
       { conflict: accessText.tooMany },
     );
   }
 
+  const share = () => (shared = true);
+
   async function again() {
     if (link) copied = await copy(link.url);
   }
 </script>
+
+<svelte:window
+  onblur={share}
+  oncopy={share}
+  onpaste={share}
+  ondragstart={share}
+  onclickcapture={({ target }) => target instanceof Element && target.closest("button") && share()}
+/>
 
 <Popover {anchor} label={t.inviteTo} testid="invite-card" {onclose}>
   <div class="card">
@@ -124,6 +142,7 @@
           >
             {#each ends as [time, name] (time)}<option value={time}>{name}</option>{/each}
           </select>
+          {#if earlierWorks}<p role="status" data-testid="invite-earlier">{accessText.earlierLink}</p>{/if}
         </div>
       {/if}
     {/if}

@@ -2,6 +2,7 @@
   import type { AccessGrant, LastingRoom, RoomAccess, RoomReader } from "@hubbub/client";
   import { onMount } from "svelte";
   import { accessWords } from "../i18n/access-words";
+  import ConfirmWithLinks from "../moderation/ConfirmWithLinks.svelte";
   import { FormRequest } from "../state/app/form-request.svelte";
   import { useConnection, useHome, usePage, usePeople } from "../state/context";
   import { useAuthority } from "../state/use-authority";
@@ -10,7 +11,8 @@
   import FormError from "../ui/FormError.svelte";
   import Icon from "../ui/Icon.svelte";
   import Row from "../ui/Row.svelte";
-  import { describeGrant, titleOfGrant } from "./grant-text";
+  import { describeReader, titleOfGrant } from "./grant-text";
+  import GrantRow from "./GrantRow.svelte";
 
   /** Everybody who can read or hear a room and why, and every way in, as the server's policy sees them. */
   let { room }: { room: LastingRoom } = $props();
@@ -23,17 +25,12 @@
   const t = $derived(accessWords(language.locale));
   const words = $derived(language.t.house);
   const attempt = new FormRequest(() => language.t.account.problem);
-  const icons = {
-    invitation: "invite",
-    sign_up_link: "link",
-    listen_link: "broadcast",
-    stream_key: "key",
-    pin: "phone",
-  } as const;
   const grantsPerPage = 30;
   const rooms = $derived(connection.client!.lastingRooms);
 
   let access = $state.raw<RoomAccess>();
+  let withLinks = $state<ConfirmWithLinks>();
+  let summary = $state<HTMLElement>();
   let grantsShown = $state(grantsPerPage);
 
   /** Shows the list as it is after a change. */
@@ -43,6 +40,11 @@
       access = await rooms.access(room.name);
     });
   onMount(change);
+
+  async function act(step: () => Promise<unknown>) {
+    await change(step);
+    summary?.focus({ preventScroll: true }); // the button that had the focus is gone
+  }
 
   const readMore = (shown: RoomAccess) =>
     attempt.run(async () => {
@@ -58,27 +60,13 @@
 
   const grantOf = (reader: RoomReader) => access?.grants.find(({ id }) => id === reader.grant);
 
-  function why(reader: RoomReader): string {
-    const { reason, role, rank, group, by, user } = reader;
-    const grant = grantOf(reader);
-    const [giver, inviter] = [by === user.id ? undefined : nameOf(by), nameOf(grant?.by)];
-    return [
-      reason === "role" || reason === "group"
-        ? role && words.room.roles[role]
-        : reason !== "rank" && !inviter && t.reasons[reason],
-      group && t.group(group),
-      rank && t.ranks[rank],
-      grant && inviter ? t.came(titleOfGrant(grant, language), inviter) : giver && words.room.by(giver),
-    ]
-      .filter(Boolean)
-      .join(" · ");
-  }
+  const why = (reader: RoomReader) => describeReader(reader, language, grantOf(reader), nameOf);
 
   /** Revokes one grant, or else all invitations. */
   async function revoke(grant?: AccessGrant) {
     const title = grant ? t.revokeTitle(titleOfGrant(grant, language)) : t.revokeTitle(t.allInvites);
     if (!(await confirm({ title, text: grant ? t.gives[grant.kind] : t.revokeAllText, yes: words.end }))) return;
-    await change(async () => {
+    await act(async () => {
       const { unsaved } = await rooms.revoke(room.name, grant ? { grants: [grant.id] } : { invitations: true });
       if (unsaved) toasts.show(t.unsaved);
     });
@@ -87,16 +75,21 @@
   /** Whether taking a user's own role, or putting them out of the room, ends their access. */
   const isRemovable = ({ reason, user, rank }: RoomReader) =>
     (reason === "present" ||
+      reason === "link" ||
       (reason === "role" && !access?.everyone && (!rank || (rank === "moderator" && room.excludeModerators)))) &&
     user.id !== home.account?.id &&
-    authority.mayRestrict(user.id);
+    authority.mayRestrict(user.id, room.name);
 
   async function remove({ user, reason }: RoomReader) {
-    const question = language.t.confirm.removeMember;
-    if (!(await confirm({ ...question, title: question.title(people.label(user)) }))) return;
-    await change(() =>
-      reason === "role" ? rooms.setRole(room.name, user.id, null) : rooms.disconnect(room.name, user.id),
-    );
+    const { removeMember } = language.t.confirm;
+    const name = people.label(user);
+    if (reason !== "role") {
+      if (await confirm(t.disconnect(name))) await act(() => rooms.disconnect(room.name, user.id));
+      return;
+    }
+    const question = { ...removeMember, title: removeMember.title(name) };
+    if (await withLinks?.ask(question, { user: user.id, room: room.name, demoted: true }))
+      await act(() => rooms.setRole(room.name, user.id, null));
   }
 </script>
 
@@ -107,9 +100,10 @@
 {/snippet}
 
 <FormError text={attempt.problem} />
+<ConfirmWithLinks bind:this={withLinks} />
 {#if access}
   {@const shown = access}
-  <p class="summary" data-testid="access-summary" data-everyone={shown.everyone}>
+  <p class="summary" tabindex="-1" bind:this={summary} data-testid="access-summary" data-everyone={shown.everyone}>
     <Icon name={shown.everyone ? "people" : "lock"} />
     <span>
       {t.summary[shown.everyone ?? "listed"]}{#if shown.tokens}<small>{t.tokens}</small>{/if}
@@ -122,25 +116,19 @@
   </div>
   <ul>
     {#each shown.grants.slice(0, grantsShown) as grant (grant.id)}
-      {@const title = titleOfGrant(grant, language)}
-      {@const line = describeGrant(grant, language, nameOf(grant.by))}
-      <Row
-        {title}
-        badge={grant.suspended ? t.suspended : undefined}
-        line={grant.suspended ? `${t.suspendedHint} ${line}` : line}
+      {@const mayRestore = grant.kind !== "sign_up_link" || home.isModerator}
+      <GrantRow
+        {grant}
+        creator={nameOf(grant.by)}
+        busy={attempt.busy}
+        onrestore={mayRestore ? () => act(() => rooms.adopt(room.name, [grant.id])) : undefined}
         data-testid="grant"
         data-kind={grant.kind}
       >
-        {#snippet mark()}<span class="mark"><Icon name={icons[grant.kind]} /></span>{/snippet}
-        {#snippet tools()}
-          {#if grant.suspended && (grant.kind !== "sign_up_link" || home.isModerator)}
-            {@render action(words.room.restore, `${words.room.restore}: ${title}, ${line}`, "adopt-grant", () =>
-              change(() => rooms.adopt(room.name, [grant.id])),
-            )}
-          {/if}
-          {@render action(words.end, words.endLink(`${title}, ${line}`), "revoke-grant", () => revoke(grant))}
+        {#snippet actions(label)}
+          {@render action(words.end, words.endLink(label), "revoke-grant", () => revoke(grant))}
         {/snippet}
-      </Row>
+      </GrantRow>
     {:else}
       <li class="none">{t.noWays}</li>
     {/each}
@@ -198,12 +186,5 @@
   }
   h3 {
     font-size: 1.125rem;
-  }
-  .mark {
-    display: grid;
-    flex: none;
-    place-items: center;
-    width: 36px;
-    color: var(--ember);
   }
 </style>

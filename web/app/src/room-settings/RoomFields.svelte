@@ -70,9 +70,11 @@
   const categories = $derived(new Set([...home.rooms.values()].flatMap(({ lasting }) => lasting?.category || [])));
   /** If the server admits only invited guests, "link" and "members" are equivalent. */
   const closed = $derived(connection.home?.guests === false);
+  // svelte-ignore state_referenced_locally -- initial value
+  const initialEnter = terms.enter;
   const offered = $derived(
     (["link", "members", "invited"] as const).filter(
-      (value) => !closed || value !== "members" || terms.enter === "members",
+      (value) => !closed || value !== "members" || initialEnter === "members",
     ),
   );
   const enters = $derived(

@@ -1,10 +1,11 @@
 <script lang="ts">
   import type { LastingRoom, Person, RoomPerson, ServerMute } from "@hubbub/client";
   import { onMount } from "svelte";
+  import { accessWords } from "../i18n/access-words";
+  import ConfirmWithLinks from "../moderation/ConfirmWithLinks.svelte";
   import { useAuthority } from "../state/use-authority";
   import { useConfirm } from "../state/use-confirm";
   import { FormRequest } from "../state/app/form-request.svelte";
-  import type { Question } from "../state/app/confirmation.svelte";
   import { useConnection, useHome, usePage, usePeople } from "../state/context";
   import Icon from "../ui/Icon.svelte";
   import Avatar from "../ui/Avatar.svelte";
@@ -27,6 +28,7 @@
   const maxShown = 6;
   let people = $state.raw<readonly RoomPerson[]>();
   let mutes = $state.raw<readonly ServerMute[]>([]);
+  let withLinks = $state<ConfirmWithLinks>();
   let search = $state("");
   let found = $state.raw<readonly Person[]>([]);
   const members = $derived(people?.filter(({ role }) => role !== "banned") ?? []);
@@ -61,20 +63,23 @@
       await read();
     });
 
-  /** The confirmation for a role change that revokes access. */
-  function questionFor({ user, role }: RoomPerson, next: RoomPerson["role"] | null): Question | undefined {
+  /** Asks before a role change that revokes access or ends links. */
+  async function confirmChange({ user, role }: RoomPerson, next: RoomPerson["role"] | null) {
     const { giveUpHost, leavePrivateRoom, removeMember } = language.t.confirm;
     const losesAccess = next === null && room.enter === "invited";
-    if (user.id !== home.account?.id)
-      return losesAccess ? { ...removeMember, title: removeMember.title(profiles.label(user)) } : undefined;
-    if (home.isModerator) return undefined; // moderators manage every room
-    return losesAccess ? leavePrivateRoom : role === "host" ? giveUpHost : undefined;
+    if (!losesAccess && role !== "host") return true;
+    if (user.id === home.account?.id)
+      return home.moderates(room.name) || confirm(losesAccess ? leavePrivateRoom : giveUpHost);
+    const name = profiles.label(user);
+    const question = losesAccess
+      ? { ...removeMember, title: removeMember.title(name) }
+      : accessWords(language.locale).demote(name, next && next !== "banned" ? t.roles[next] : t.noRole);
+    return withLinks?.ask(question, { user: user.id, room: room.name, demoted: true });
   }
 
   async function changeRole(person: RoomPerson, select: HTMLSelectElement) {
     const next = select.value === "none" ? null : (select.value as RoomPerson["role"]);
-    const question = questionFor(person, next);
-    const changed = (!question || (await confirm(question))) && (await set(person.user.id, next));
+    const changed = (await confirmChange(person, next)) && (await set(person.user.id, next));
     if (!changed) select.value = person.role;
   }
 
@@ -117,6 +122,7 @@
   {/if}
 </div>
 <FormError text={attempt.problem} testid="room-people-problem" />
+<ConfirmWithLinks bind:this={withLinks} />
 
 {#if people}
   <ul>
@@ -135,7 +141,7 @@
       >
         {#snippet mark()}<Avatar person={user} size="36px" />{/snippet}
         {#snippet tools()}
-          {#if suspended && (role !== "host" || home.isModerator)}
+          {#if suspended && (role !== "host" || home.moderates(room.name))}
             <button
               type="button"
               class="button"
@@ -153,7 +159,7 @@
             data-testid="room-role"
             disabled={attempt.busy ||
               person.locked ||
-              (user.id !== home.account?.id && !authority.mayRestrict(user.id))}
+              (user.id !== home.account?.id && !authority.mayRestrict(user.id, room.name))}
             value={role}
             onchange={(event) => changeRole(person, event.currentTarget)}
           >
@@ -181,7 +187,7 @@
         >
           {#snippet mark()}<Avatar person={user} size="36px" />{/snippet}
           {#snippet tools()}
-            {#if user.id !== home.account?.id || home.isModerator}
+            {#if user.id !== home.account?.id || home.moderates(room.name)}
               <button
                 type="button"
                 class="button"

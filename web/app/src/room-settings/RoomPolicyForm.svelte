@@ -1,9 +1,8 @@
 <script lang="ts">
-  import type { AccessGrant, LastingRoom } from "@hubbub/client";
+  import type { LastingRoom, RoomAccess } from "@hubbub/client";
+  import type { ComponentProps } from "svelte";
   import { changedSettings } from "../captions/changed-settings";
   import RoomCaptionFields from "../captions/RoomCaptionFields.svelte";
-  import Confirm from "../dialogs/Confirm.svelte";
-  import { accessWords } from "../i18n/access-words";
   import { useConfirm } from "../state/use-confirm";
   import { FormRequest } from "../state/app/form-request.svelte";
   import { useConnection, useHome, usePage } from "../state/context";
@@ -13,7 +12,8 @@
   import FormError from "../ui/FormError.svelte";
   import { Edits, guardUnsaved } from "../state/unsaved.svelte";
   import SaveBar from "../ui/SaveBar.svelte";
-  import GrantChoices from "./GrantChoices.svelte";
+  import { endingGrants, excludes, narrows, removeReaders, staying, type Choice, type Entry } from "./narrowing";
+  import NarrowingDialog from "./NarrowingDialog.svelte";
   import { shortensRetention } from "./retention";
   import RoomFields, { type RoomPart, type RoomPolicy } from "./RoomFields.svelte";
 
@@ -60,9 +60,7 @@
   // svelte-ignore state_referenced_locally -- the same for the caption settings
   let savedCaptions = { language: room.language ?? "", vocabulary: room.vocabulary ?? "" };
   let captions = $state({ ...savedCaptions });
-  const levels = ["link", "members", "invited"];
-  let narrowing = $state.raw<{ ending: readonly AccessGrant[]; answer: (confirmed: boolean) => void }>();
-  let kept = $state<string[]>([]);
+  let narrowing = $state.raw<ComponentProps<typeof NarrowingDialog>>();
   const edits = new Edits(
     () => [typed, terms, captions],
     (section) => section !== "people" && section !== "readers" && section !== "log",
@@ -78,12 +76,13 @@
     const { keep, enter, excludeModerators, ...others } = terms;
     if (shortensRetention(room.keep, keep) && !(await confirmRetention(keep))) return;
     const entry = changedSettings(savedEntry, { enter, excludeModerators });
-    const narrows = entry.enter !== undefined && levels.indexOf(enter) > levels.indexOf(room.enter);
-    if (narrows && !(await confirmNarrowing(enter))) return;
+    const to = { ...room, ...entry };
+    const choice = await confirmNarrowing(to);
+    if (!choice) return;
     const settings = {
       ...others,
       ...entry,
-      ...(narrows && { keepGrants: kept }),
+      ...(narrows(room, to) && { keepGrants: choice.kept }),
       ...(keep !== savedKeep && { keep }),
       title: title === room.name ? "" : title,
     };
@@ -97,20 +96,26 @@
     savedKeep = keep;
     savedEntry = { enter, excludeModerators };
     savedCaptions = sentCaptions;
-    toasts.show(t.saved);
+    if (await attempt.run(() => removeReaders(connection.client!.lastingRooms, room.name, choice.removed)))
+      toasts.show(t.saved);
   }
 
-  /** Asks which invites and links to keep, if there are any. */
-  async function confirmNarrowing(enter: LastingRoom["enter"]): Promise<boolean> {
-    let grants: readonly AccessGrant[] = [];
-    if (!(await attempt.run(async () => ({ grants } = await connection.client!.lastingRooms.access(room.name)))))
-      return false;
-    kept = [];
-    if (grants.every(({ kind }) => kind === "stream_key")) return true;
-    const ending = grants.filter(
-      ({ kind }) => kind === "invitation" || kind === "listen_link" || (kind === "sign_up_link" && enter === "invited"),
-    );
-    return new Promise<boolean>((answer) => (narrowing = { ending, answer })).finally(() => (narrowing = undefined));
+  /** Asks which links to keep and whom to remove, if the change concerns any. Resolves to undefined to cancel. */
+  async function confirmNarrowing(to: Entry): Promise<Choice | undefined> {
+    const nothing = { kept: [], removed: [] };
+    if (!narrows(room, to) && (!excludes(to) || excludes(room))) return nothing;
+    let access!: RoomAccess;
+    if (!(await attempt.run(async () => (access = await connection.client!.lastingRooms.access(room.name)))))
+      return undefined;
+    const { people = [], participants = 0 } = home.rooms.get(room.name) ?? {};
+    const stay = staying(access, people, room, to).filter(({ user }) => user.id !== home.account?.id);
+    const ending = endingGrants(access, room, to);
+    const partial = access.total > access.readers.length || participants > people.length;
+    const endsLinks = narrows(room, to) && access.grants.some(({ kind }) => kind !== "stream_key");
+    if (!endsLinks && stay.length === 0) return nothing;
+    return new Promise<Choice | undefined>(
+      (onanswer) => (narrowing = { room, to, ending, stay, partial, onanswer }),
+    ).finally(() => (narrowing = undefined));
   }
 
   function confirmRetention(days: number): Promise<boolean> {
@@ -151,19 +156,7 @@
   <FormError text={attempt.problem} testid="room-problem" />
   {#if !readonly}<SaveBar form={edits} testid="save-room" />{/if}
 </form>
-{#if narrowing}
-  {@const { ending, answer } = narrowing}
-  {@const words = accessWords(language.locale)}
-  <Confirm
-    title={words.narrowTitle(title)}
-    text={words.narrowText}
-    yes={t.save}
-    onyes={() => answer(true)}
-    onclose={() => answer(false)}
-  >
-    <GrantChoices grants={ending} room={room.name} bind:chosen={kept} />
-  </Confirm>
-{/if}
+{#if narrowing}<NarrowingDialog {...narrowing} />{/if}
 
 {#if !readonly && part === "settings"}
   <section>

@@ -14,6 +14,8 @@ export type LinkAudience =
 
 export interface RoomLink {
   readonly url: string;
+  /** The ID of its invitation, if it has one. */
+  readonly grant?: string | undefined;
   readonly audience: LinkAudience;
 }
 
@@ -31,9 +33,13 @@ export async function createRoomLink(
   const addressWith = (token?: string) => location.origin + pathOfRoom(room) + linkFragment({ key, token });
   const address = addressWith();
   try {
-    const { token, expires } = await client.lastingRooms.invite(room, ttl);
+    const { token, expires, id } = await client.lastingRooms.invite(room, ttl);
     if (token === undefined) return { url: address, audience: { for: "anyone" } };
-    return { url: addressWith(token), audience: { for: "anyone", ...(expires !== undefined && { until: expires }) } };
+    return {
+      url: addressWith(token),
+      grant: id,
+      audience: { for: "anyone", ...(expires !== undefined && { until: expires }) },
+    };
   } catch (error) {
     if (!(error instanceof HubbubError) || error.reason !== "forbidden") throw error;
     // Only hosts may invite. The plain link still works for users who need no invitation.

@@ -8,13 +8,14 @@
   let { person }: { person: Participant } = $props();
   const { language } = usePage();
   const users = usePeople();
+  const roomInfo = $derived.by(useRoomPart("roomInfo"));
   const roster = $derived.by(useRoomPart("roster"));
   const hostActions = $derived.by(useRoomPart("hostActions"));
   const authority = useAuthority();
   const label = $derived(language.t.hall.takeDown(users.label(person)));
 </script>
 
-{#if person.role === "speaker" && person.id !== roster.self.id && authority.mayRestrict(person.user)}
+{#if person.role === "speaker" && person.id !== roster.self.id && authority.mayRestrict(person.user, roomInfo.name)}
   <button
     type="button"
     data-testid="take-down"

@@ -42,10 +42,10 @@
   const hints = $derived(language.t.people.hints);
   const reachable = $derived(!roomInfo.inCall && !isGatewayUser(person.user));
   const authority = useAuthority();
-  const isModerator = $derived(authority.isImmune(person.user));
+  const isModerator = $derived(authority.isImmune(person.user, roomInfo.name));
   const isStream = $derived(person.attributes["source"] === "whip" && isGatewayUser(person.user));
   const phone = $derived(kindOfUser(person.user) === "phone" ? connection.client?.phone : undefined);
-  const mayRestrict = $derived(authority.mayRestrict(person.user));
+  const mayRestrict = $derived(authority.mayRestrict(person.user, roomInfo.name));
   const sources = ["camera", "screen"] as const;
   const watchLabels = $derived({
     camera: { start: language.t.video.watchCamera, stop: language.t.video.stopWatchingCamera },

@@ -10,6 +10,7 @@ export interface AuthoritySources {
   readonly admin: () => boolean;
   readonly timedOut: () => boolean;
   readonly hosts: (room: string) => boolean;
+  readonly excludesModerators: (room: string) => boolean;
   /** Undefined until it has loaded, and for unknown users. */
   readonly profileOf: (user: string) => Person | undefined;
 }
@@ -26,21 +27,21 @@ export class Authority {
   }
 
   /** Whether, as a host, the user could remove, ban, demote or move this user, or delete their messages. */
-  mayRestrict(user: string): boolean {
-    return !this.#sources.timedOut() && this.#rankOf(user) <= this.#rank;
+  mayRestrict(user: string, room: string | undefined): boolean {
+    return !this.#sources.timedOut() && this.#rankOf(user, room) <= this.#ownRank(room);
   }
 
   /** Server moderators cannot be timed out, or muted in a room. */
-  isImmune(user: string): boolean {
-    return this.#rankOf(user) >= ranks.moderator;
+  isImmune(user: string, room?: string): boolean {
+    return this.#rankOf(user, room) >= ranks.moderator;
   }
 
   mayTimeOut(user: string): boolean {
-    return this.#rank >= ranks.moderator && !this.isImmune(user);
+    return this.#ownRank() >= ranks.moderator && !this.isImmune(user);
   }
 
   mayBanFromRoom(user: string, room: string | undefined): boolean {
-    return room !== undefined && this.#sources.hosts(room) && this.mayRestrict(user);
+    return room !== undefined && this.#sources.hosts(room) && this.mayRestrict(user, room);
   }
 
   /** It takes an account. Bots are deleted instead. */
@@ -50,11 +51,16 @@ export class Authority {
     return role === "owner" || (role === "moderator" && !this.isImmune(user));
   }
 
-  get #rank(): number {
-    return Math.max(ranks[this.#sources.role() ?? "member"], this.#sources.admin() ? ranks.moderator : 0);
+  #ownRank(room?: string): number {
+    return Math.max(this.#rankIn(room, this.#sources.role()), this.#sources.admin() ? ranks.moderator : 0);
   }
 
-  #rankOf(user: string): number {
-    return ranks[this.#sources.profileOf(user)?.role ?? "member"];
+  #rankOf(user: string, room?: string): number {
+    return this.#rankIn(room, this.#sources.profileOf(user)?.role);
+  }
+
+  #rankIn(room: string | undefined, role: Person["role"] = "member"): number {
+    const excluded = role === "moderator" && room !== undefined && this.#sources.excludesModerators(room);
+    return ranks[excluded ? "member" : role];
   }
 }

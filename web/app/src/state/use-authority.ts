@@ -14,6 +14,7 @@ export function useAuthority(): Authority {
     admin: () => connection.isAdmin,
     timedOut: () => connection.userState?.timeoutUntil !== undefined,
     hosts: (room) => home.mayManage(room) || hostsJoined(room) === true,
+    excludesModerators: (room) => home.excludesModerators(room),
     profileOf: (user) => people.of(user),
   });
 }

@@ -47,7 +47,9 @@ export class TimeFormatter {
   /** "5 min. ago", "3 hr. ago", "yesterday", "2 mo. ago". */
   ago(time: number, now: number): string {
     const minutes = Math.max(0, (now - time) / 60_000);
-    if (minutes < 60) return this.#relative.format(-Math.floor(minutes), minutes < 1 ? "second" : "minute");
+    // Intl's Chinese "now" means the present, and does not fit a past event.
+    if (minutes < 1) return this.#relative.format(0, "second").replace("现在", "刚刚");
+    if (minutes < 60) return this.#relative.format(-Math.floor(minutes), "minute");
     const days = Math.round((midnight(now) - midnight(time)) / 86_400_000);
     if (days === 0 || minutes < 6 * 60) return this.#relative.format(-Math.floor(minutes / 60), "hour");
     if (days < 45) return this.#relative.format(-days, "day");

@@ -21,6 +21,8 @@ export const cleanup = {
   },
   ban: {
     title: (count: number) => `Ban ${count} members from the server?`,
+    names: (names: string[], count: number) =>
+      names.join(", ") + (count > names.length ? ` and ${count - names.length} more` : ""),
     text: "Their accounts are disabled and signed out everywhere. You can enable them again under Server settings, Bans.",
     purgeRoom: "Their messages and files in this room are deleted for good, and so are all their reactions in it.",
     purgeServer:

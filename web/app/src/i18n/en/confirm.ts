@@ -22,7 +22,7 @@ export const confirm = {
     title: (name: string) => `Remove ${name} from this private room?`,
     text:
       "They will lose access to the room and its messages, files and recordings until they are added or invited " +
-      "again. Earlier invite links no longer admit their account, but still admit anyone as a guest.",
+      "again, unless a group gives them a role here. Earlier invite links no longer admit their account, but still admit anyone as a guest.",
     yes: "Remove",
   },
   leavePrivateRoom: {

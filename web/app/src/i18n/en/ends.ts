@@ -20,6 +20,10 @@ export const ended = {
   left: { title: "See you soon!", text: (room: string) => `You’ve left ${room}.` },
   removed: { title: "You were kicked", text: (room: string) => `A host kicked you from ${room}. You can rejoin.` },
   room_closed: { title: "This room was closed", text: (room: string) => `A host closed ${room}. You can rejoin.` },
+  revoked: {
+    title: "Your invite was revoked",
+    text: (room: string) => `Ask for a new invite to ${room}, or sign in if you have an account.`,
+  },
   banned: {
     title: "You’re banned from this room",
     text: (room: string) => `A host banned you, or a guest on your network, from ${room}.`,

@@ -6,7 +6,7 @@ export const cleanup: typeof en.cleanup = {
     orders: { login: "用户名", joined: "加入时间", invite: "邀请" },
     joined: (ago) => `${ago}加入`,
     invite: (code) => `邀请 ${code}`,
-    created: (ago, by) => (by ? `由 ${by} 于${ago}创建` : `${ago}创建`),
+    created: (ago, by) => (by ? `${ago}由 ${by} 创建` : `${ago}创建`),
     noInvite: "无邀请记录",
     select: (name) => `选择 ${name}`,
     selectAll: "全选",
@@ -20,6 +20,7 @@ export const cleanup: typeof en.cleanup = {
   },
   ban: {
     title: (count) => `在整个服务器封禁 ${count} 位成员？`,
+    names: (names, count) => names.join("、") + (count > names.length ? ` 等 ${count} 人` : ""),
     text: "这些账户将被停用，并在所有设备上退出登录。可在“服务器设置”的“封禁”中重新启用。",
     purgeRoom: "对方在此房间的消息和文件，以及其在此房间的所有表情回应，将被永久删除。",
     purgeServer:

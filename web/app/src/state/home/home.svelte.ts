@@ -151,7 +151,18 @@ export class Home {
   mayManage(room: string): boolean {
     const lasting = this.rooms.get(room)?.lasting;
     if (!lasting || this.#connection.userState?.timeoutUntil) return false;
-    return lasting.role === "host" || this.isModerator;
+    return lasting.role === "host" || this.moderates(room);
+  }
+
+  /** Whether server moderators have no rank in a room. */
+  excludesModerators(room: string): boolean {
+    const lasting = this.rooms.get(room)?.lasting;
+    return lasting?.enter === "invited" && lasting.excludeModerators === true;
+  }
+
+  /** Whether the user has the rank of an owner or a moderator in a room. */
+  moderates(room: string): boolean {
+    return this.account?.role === "owner" || (this.isModerator && !this.excludesModerators(room));
   }
 
   /** Whether the user is an owner or a moderator. */

@@ -6,6 +6,7 @@ export function endReason(reason: string): EndReason {
     case "left":
     case "removed":
     case "room_closed":
+    case "revoked":
     case "banned":
     case "replaced":
     case "room_full":

@@ -12,6 +12,7 @@ export type EndReason =
   | "left"
   | "removed"
   | "room_closed"
+  | "revoked"
   | "banned"
   | "replaced"
   | "room_full"

@@ -41,7 +41,10 @@ export interface SessionOptions {
   /** Whether the room belongs to a call. */
   readonly inCall: boolean;
   /** Called after the server has ended the session. `to`: the user has entered that room or call elsewhere. */
-  readonly ended: (reason: RoomLeftReason | EncryptionRefusal | "locked" | "room_closed", to?: string) => void;
+  readonly ended: (
+    reason: RoomLeftReason | EncryptionRefusal | "locked" | "room_closed" | "revoked",
+    to?: string,
+  ) => void;
   /** Moves an idle user to a room, or out of voice. */
   readonly onIdle?: (to: string) => void;
 }
@@ -182,10 +185,11 @@ export class Session implements RoomParts {
       this.close();
       ended(reason, to);
     };
+    const byInvite = page.claims !== null && page.claims.name === undefined;
     this.#stops.push(
       client.on("ended", ({ reason, encryption }) => end(encryption ?? reason)),
       room.on("left", (reason, why) => {
-        if (why?.cause === "room_closed") end(why.cause);
+        if (why?.cause === "room_closed" || (why?.cause === "revoked" && byInvite)) end(why.cause);
         else if (why?.elsewhere !== undefined && why.elsewhere !== room.name) end(reason, why.elsewhere);
         else if (reason !== "closed") end(why?.locked ? "locked" : (why?.encryption ?? reason));
       }),

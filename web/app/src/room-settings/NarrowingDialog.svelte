@@ -1,0 +1,83 @@
+<script lang="ts">
+  import type { AccessGrant, LastingRoom, RoomReader } from "@hubbub/client";
+  import Confirm from "../dialogs/Confirm.svelte";
+  import { accessWords } from "../i18n/access-words";
+  import { useHome, usePage, usePeople } from "../state/context";
+  import { describeReader } from "./grant-text";
+  import GrantChoices from "./GrantChoices.svelte";
+  import { excludes, narrows, type Choice, type Entry } from "./narrowing";
+
+  interface Props {
+    room: LastingRoom;
+    to: Entry;
+    ending: readonly AccessGrant[];
+    stay: readonly RoomReader[];
+    /** The room has more readers or participants than are known here. */
+    partial: boolean;
+    /** Gets no choice if the user cancels. */
+    onanswer: (choice?: Choice) => void;
+  }
+  /** Says which links end and who stays when a room admits fewer people, and lets the host change both. */
+  let { room, to, ending, stay, partial, onanswer }: Props = $props();
+  const { language, titles } = usePage();
+  const home = useHome();
+  const people = usePeople();
+  const t = $derived(accessWords(language.locale));
+  let kept = $state<string[]>([]);
+  let removed = $state.raw<RoomReader[]>([]);
+
+  /** Judges by the ranks after the change, which is when the removal happens. */
+  function isRemovable({ reason, rank }: RoomReader): boolean {
+    const manages = !excludes(to) || room.role === "host" || home.account?.role === "owner";
+    const hasRank = rank === "owner" || (rank === "moderator" && !excludes(to));
+    return manages && !hasRank && (reason === "role" || reason === "present");
+  }
+</script>
+
+<Confirm
+  title={t.narrowTitle(titles.of(room.name))}
+  text={narrows(room, to) ? t.narrowText : t.excludeText}
+  yes={language.t.house.room.save}
+  onyes={() => onanswer({ kept, removed })}
+  onclose={() => onanswer()}
+>
+  <GrantChoices grants={ending} room={room.name} bind:chosen={kept} />
+  {#if stay.length > 0}
+    <fieldset>
+      <legend class="label">{t.stay}</legend>
+      <small>{t.stayHint} {partial ? t.stayPartial : ""}</small>
+      {#each stay as reader (reader.user.id)}
+        <label class="check">
+          <input
+            type="checkbox"
+            data-testid="keep-reader"
+            disabled={!isRemovable(reader)}
+            bind:checked={
+              () => !removed.includes(reader),
+              (stays) => (removed = stays ? removed.filter((other) => other !== reader) : [...removed, reader])
+            }
+          />
+          <span>{people.label(reader.user)}<small>{describeReader(reader, language)}</small></span>
+        </label>
+      {/each}
+    </fieldset>
+  {/if}
+</Confirm>
+
+<style>
+  fieldset {
+    display: grid;
+    gap: 6px;
+    min-width: 0;
+    margin: 0;
+    padding: 0;
+    border: 0;
+    overflow-wrap: anywhere;
+  }
+  small {
+    display: block;
+    font-size: 0.875rem;
+    font-weight: 400;
+    color: var(--ink-soft);
+  }
+</style>

@@ -1,0 +1,65 @@
+import {
+  HubbubError,
+  type LastingRoom,
+  type LastingRooms,
+  type RoomAccess,
+  type RoomReader,
+  type User,
+} from "@hubbub/client";
+
+/** Who is admitted to a room. */
+export interface Entry {
+  readonly enter: LastingRoom["enter"];
+  readonly excludeModerators?: boolean | undefined;
+}
+
+/** The IDs of the grants that a host keeps, and the readers whom they remove. */
+export interface Choice {
+  readonly kept: readonly string[];
+  readonly removed: readonly RoomReader[];
+}
+
+const levels = ["link", "members", "invited"];
+
+export const narrows = (from: Entry, to: Entry): boolean => levels.indexOf(to.enter) > levels.indexOf(from.enter);
+
+export const excludes = ({ enter, excludeModerators }: Entry): boolean => enter === "invited" && !!excludeModerators;
+
+/** The grants that a change ends, unless they are kept. */
+export function endingGrants({ grants }: RoomAccess, from: Entry, to: Entry): RoomAccess["grants"] {
+  const ends = ({ kind }: (typeof grants)[number]) =>
+    kind === "invitation" || kind === "listen_link" || (kind === "sign_up_link" && to.enter === "invited");
+  return narrows(from, to) ? grants.filter(ends) : [];
+}
+
+/**
+ * Who can still read or hear a room that becomes private; if it only begins to exclude moderators, which of those.
+ * `inVoice` adds the participants, whom `room_access` omits while the room admits everybody.
+ */
+export function staying({ readers }: RoomAccess, inVoice: readonly User[], from: Entry, to: Entry): RoomReader[] {
+  if (to.enter !== "invited") return [];
+  const stay = readers.filter(({ reason, rank }) =>
+    rank === "moderator" && excludes(to) ? reason === "role" : reason !== "link" && reason !== "bot",
+  );
+  for (const user of inVoice) {
+    const rank = readers.find((reader) => reader.user.id === user.id)?.rank;
+    if (!stay.some((reader) => reader.user.id === user.id))
+      stay.push({ user, reason: "present", ...(rank && { rank }) });
+  }
+  return narrows(from, to) ? stay : stay.filter(({ rank }) => rank === "moderator");
+}
+
+/** Takes the readers' own roles, and puts them out of voice. */
+export async function removeReaders(
+  rooms: Pick<LastingRooms, "setRole" | "disconnect">,
+  room: string,
+  readers: readonly RoomReader[],
+): Promise<void> {
+  for (const { user, reason } of readers) {
+    if (reason === "role") await rooms.setRole(room, user.id, null);
+    else
+      await rooms.disconnect(room, user.id).catch((error: unknown) => {
+        if (!(error instanceof HubbubError && error.reason === "not_found")) throw error; // they have left
+      });
+  }
+}

@@ -1,0 +1,30 @@
+import type { RoomAccess, RoomReader } from "@hubbub/client";
+import { expect, test } from "vitest";
+import { staying, type Entry } from "../src/room-settings/narrowing";
+
+const user = (id: string) => ({ id, name: id });
+const readers: RoomReader[] = [
+  { user: user("guest"), reason: "link" },
+  { user: user("bot"), reason: "bot" },
+  { user: user("member"), reason: "role" },
+  { user: user("owner"), reason: "rank", rank: "owner" },
+  { user: user("moderator"), reason: "rank", rank: "moderator" },
+  { user: user("added moderator"), reason: "role", rank: "moderator" },
+  { user: user("group's moderator"), reason: "group", rank: "moderator" },
+];
+const access: RoomAccess = { readers, total: readers.length, grants: [], names: {} };
+const closed: Entry = { enter: "invited", excludeModerators: true };
+
+test.each<[Entry, Entry, string[]]>([
+  [{ enter: "link" }, { enter: "members" }, []],
+  [
+    { enter: "link" },
+    { enter: "invited" },
+    ["member", "owner", "moderator", "added moderator", "group's moderator", "caller"],
+  ],
+  [{ enter: "link" }, closed, ["member", "owner", "added moderator", "caller"]],
+  [{ enter: "invited" }, closed, ["added moderator"]],
+])("who stays from %j to %j", (from, to, expected) => {
+  const stay = staying(access, [user("caller"), user("member")], from, to);
+  expect(stay.map((reader) => reader.user.id)).toEqual(expected);
+});
