@@ -86,7 +86,8 @@ type MonoEncoder struct {
 	buffer        [maxPacket]byte
 }
 
-// NewMonoEncoder returns a MonoEncoder. rate is as for NewMonoDecoder, and bitrate is in bit/s.
+// NewMonoEncoder returns a MonoEncoder. rate is as for NewMonoDecoder, and bitrate is in bit/s. Avoid 24000:
+// in the hybrid mode, the library then adds loud noise above 8 kHz.
 func NewMonoEncoder(rate, bitrate int) *MonoEncoder {
 	return &MonoEncoder{rate: rate, bitrate: bitrate}
 }

@@ -53,6 +53,16 @@ func TestVoiceIsPlayedInRealTimeAtItsPitch(t *testing.T) {
 			pcm, _ = decoder.Decode(pcm, p.Payload)
 		}
 		require.True(t, tone.Heard(pcm, 700), "at %d Hz", rate)
+		for frequency := 2000.0; frequency < 20_000; frequency += 100 {
+			require.Less(
+				t,
+				tone.Level(pcm[10*codec.FrameSize:15*codec.FrameSize], frequency),
+				tone.Amplitude/100,
+				"noise at %v Hz, from %d Hz",
+				frequency,
+				rate,
+			)
+		}
 	}
 }
 

@@ -11,6 +11,7 @@ const (
 	// patience is the number of ticks after its last frame for which an agent counts as still sending. Its audio may be
 	// that late, and is then caught up on: the listeners have jitter buffers.
 	patience = 3
+	wideband = 16_000 // Hz
 	// The bitrates of Opus, in bit/s. Both are within every room's cap.
 	widebandBitrate, fullbandBitrate = 24_000, 32_000
 )
@@ -35,11 +36,8 @@ type voice struct {
 
 func newVoice(rate int, inject func(sfu.Injected)) *voice {
 	opusRate, bitrate := codec.Rate, fullbandBitrate
-	switch {
-	case rate <= 16_000:
-		opusRate, bitrate = 16_000, widebandBitrate
-	case rate <= 24_000:
-		opusRate = 24_000
+	if rate <= wideband {
+		opusRate, bitrate = wideband, widebandBitrate
 	}
 	return &voice{
 		frameBytes: rate / framesPerSecond * sampleBytes, inject: inject,
