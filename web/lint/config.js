@@ -53,8 +53,8 @@ export default defineConfig(
     },
   },
   {
-    // Scripts belong to no TypeScript project.
-    files: ["**/*.js", "**/*.mjs"],
+    // Scripts and the React example belong to no TypeScript project here.
+    files: ["**/*.js", "**/*.mjs", "react/*.tsx"],
     extends: [ts.configs.disableTypeChecked],
     languageOptions: { globals: globals.node },
   },
