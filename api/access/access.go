@@ -73,8 +73,8 @@ type Standing struct {
 	BannedBy policy.Rank
 	// Capped means that the user's host role is suspended, as whoever gave it is restricted.
 	Capped bool
-	// Excluded means that the room keeps a server moderator out, who then has no rank in it.
-	Excluded bool
+	// ExcludesModerators means that server moderators have no rank in the room, and Excluded that the user is one.
+	ExcludesModerators, Excluded bool
 	// Refusal is why the user may not enter, if Role is Outsider.
 	Refusal error
 }
@@ -215,6 +215,9 @@ func (c *Checker) place(q *question, who caller.Viewer, seat caller.Seat, name s
 	q.standing = c.facts.Room(name, who)
 	if q.actor.BannedBy = q.standing.BannedBy; q.standing.Excluded {
 		q.actor.Rank = policy.Member
+	}
+	if q.standing.ExcludesModerators && q.target.Rank == policy.Moderator {
+		q.target.Rank = policy.Member
 	}
 	if q.actor.Role = q.standing.Role; q.standing.Capped {
 		q.actor.Role = min(q.actor.Role, policy.Speaker)

@@ -27,7 +27,7 @@ func (r *Rooms) EachMember(name string, f func(user, role, by, group string)) {
 		return
 	}
 	for user, d := range e.people {
-		if d.Role != "" && d.Role != roleBanned && (!d.VisitOnly || e.Enter != EnterInvited) {
+		if d.Role != "" && d.Role != roleBanned && (e.Enter != EnterInvited || admitsBy(d)) {
 			f(user, d.Role, d.By, "")
 		}
 	}
@@ -39,6 +39,10 @@ func (r *Rooms) EachMember(name string, f func(user, role, by, group string)) {
 		}
 	}
 }
+
+// admitsBy reports whether a stored role can give access to a private room. One that was given during a visit does only
+// for a host.
+func admitsBy(d roomdb.Decision) bool { return !d.VisitOnly || d.Role == roleHost }
 
 // Log adds an entry to a persistent room's log in the background.
 func (r *Rooms) Log(name string, by identity.Identity, action, detail string) {

@@ -340,6 +340,41 @@ func TestRoomExcludesModerators(t *testing.T) {
 
 		d.host.must("set_room_role", object{"room": tea, "user": mod.id, "role": "speaker"})
 		require.True(t, d.reads(mod))
+		require.Equal(t, 403, mod.call("change_room", object{"room": tea, "excludeModerators": false}).Code)
+		mod.must("join", object{"room": tea})
+		require.Equal(
+			t,
+			403,
+			mod.call("moderate", object{"user": d.host.id, "action": "role", "role": "listener"}).Code,
+		)
+		d.host.must("set_room_role", object{"room": tea, "user": mod.id, "role": nil})
+		mod.session.WantClosed(client.CloseRemoved)
+		require.True(t, mod.connect().ok())
+		require.False(t, d.reads(mod))
+		require.Equal(
+			t,
+			403,
+			d.host.call("set_room_role", object{"room": tea, "user": d.boss.id, "role": "banned"}).Code,
+		)
+	})
+}
+
+func TestPromotedGuestStaysListedUntilRemoved(t *testing.T) {
+	testDen(t, func(t *testing.T, d *den) {
+		token, id := d.invite(d.host)
+		gus := newUser(t, d.at, "gus", token)
+		gus.must("join", object{"room": tea})
+		d.host.must("moderate", object{"room": tea, "user": gus.id, "action": "role", "role": "host"})
+		gus.must("set_listen_link", object{"room": tea, "enabled": true})
+		d.host.must("revoke_grants", object{"room": tea, "grants": []string{id}})
+		gus.session.WantClosed(client.CloseRemoved)
+		require.Equal(t, "host", d.host.accessPage().reader(gus).Role)
+
+		d.host.must("set_room_role", object{"room": tea, "user": gus.id, "role": nil})
+		time.Sleep(spread)
+		page := d.host.accessPage()
+		require.Empty(t, page.reader(gus).Reason)
+		require.Empty(t, page.working("listen_link"))
 	})
 }
 

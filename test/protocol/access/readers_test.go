@@ -140,6 +140,13 @@ func (r *readership) steps() map[string]func(*rapid.T) {
 			role := one(t, "role", "host", "speaker", "banned", nil)
 			actor(t).call("set_room_role", object{"room": tea, "user": anyone(t).id, "role": role})
 		},
+		"promote": func(t *rapid.T) {
+			u, role := anyone(t), one(t, "role", "host", "host", "speaker", "listener")
+			if u.isConnected() && u.call("join", object{"room": tea}).ok() {
+				r.boss.call("moderate", object{"room": tea, "user": u.id, "action": "role", "role": role})
+				u.call("leave", nil)
+			}
+		},
 		"group": func(t *rapid.T) {
 			r.boss.call(
 				"change_group",
@@ -155,9 +162,19 @@ func (r *readership) steps() map[string]func(*rapid.T) {
 				object{"role": "moderator"},
 				object{"role": "member"},
 			)
-			params := object{"user": anyone(t).id}
+			u := anyone(t)
+			params := object{"user": u.id}
 			maps.Copy(params, change.(object))
 			r.boss.call("change_person", params)
+			if params["state"] != "active" || u.isConnected() {
+				return
+			}
+			// Disabling has revoked their token.
+			if u.name == "bot" {
+				u.token = r.boss.must("change_bot", object{"user": u.id, "token": "new"}).field("token")
+			} else if in, err := u.at.HTTPClient("").SignIn(r.t.Context(), u.name, password); err == nil {
+				u.token = in.Token
+			}
 		},
 		"invite": func(t *rapid.T) {
 			if made := actor(t).call("invite", object{"room": tea}); made.field("token") != "" {
@@ -209,7 +226,7 @@ func (r *readership) compare(t *rapid.T) {
 		if !reads && page.reader(u).Reason == "" && page.Everyone != "" {
 			continue // an open room does not list whom it keeps out
 		}
-		require.Equal(t, reads, page.covers(u), "%s (%s) reads, in %+v", u.name, u.id, page)
+		require.Equal(t, reads, page.covers(u), "%s (%s) reads, and is listed as %+v", u.name, u.id, page.reader(u))
 	}
 	page := r.boss.accessPage()
 	for _, made := range r.invitations {
