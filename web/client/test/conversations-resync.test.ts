@@ -81,6 +81,50 @@ it("shows nothing in place of purged messages, also of those that were not annou
   expect(texts()).toEqual(["live"]);
 });
 
+/** Stores messages with these `seq`s, and pages through them like the server. Purged ones are the gaps. */
+async function paged(...ranges: [from: number, to: number][]) {
+  stored = ranges.flatMap(([from, to]) => Array.from({ length: to - from + 1 }, (_, i) => post(from + i, "")));
+  server.answers["posts"] = ({ params }) => {
+    const { around, before, after } = params as Record<string, number | undefined>;
+    if (after !== undefined) return { result: { posts: stored.filter(({ seq }) => seq > after).slice(0, 50) } };
+    const later = stored.filter(({ seq }) => seq >= (around ?? Infinity)).slice(0, 25);
+    const earlier = stored.filter(({ seq }) => seq < (around ?? before ?? Infinity)).slice(later.length - 50);
+    return { result: { posts: [...earlier, ...later] } };
+  };
+  const client = new Client({ url: "https://voice.example", name: "Ann", conversations: true });
+  await client.connect();
+  await settle();
+  return client.conversations.timeline("7");
+}
+
+it("follows new messages after opening at a purged one near the end", async () => {
+  const timeline = await paged([5, 12], [163, 163]);
+  await timeline.around(13);
+  expect(timeline).toMatchObject({ hasOlder: false, hasNewer: false });
+  server.connection.notify("post", { post: post(164, "live") });
+  expect(timeline.posts.at(-1)?.text).toBe("live");
+});
+
+it("stays at the newest messages when asked for a purged one among them", async () => {
+  const timeline = await paged([1, 100], [200, 239]);
+  await timeline.newest();
+  const { posts } = timeline;
+  await timeline.around(150);
+  expect(timeline.posts).toBe(posts);
+  expect(timeline.hasNewer).toBe(false);
+});
+
+it("loads newer messages when a purge empties an older window", async () => {
+  const timeline = await paged([1, 60]);
+  await timeline.around(25);
+  expect(timeline.hasNewer).toBe(true);
+  for (const { seq } of stored.splice(0, 55))
+    server.connection.notify("post", { post: post(seq, "", { change: 100 + seq, deleted: true, purged: true }) });
+  await settle();
+  expect(timeline.posts.map(({ seq }) => seq)).toEqual([56, 57, 58, 59, 60]);
+  expect(timeline.hasNewer).toBe(false);
+});
+
 it("does not move a group up for a blocked user's message, nor show that in the list", async () => {
   const { client } = await connected();
   server.connection.notify("user_state", { status: "online", blocked: [cy] });

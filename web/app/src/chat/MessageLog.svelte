@@ -77,7 +77,7 @@
       if (above >= 0 && atBottom) return;
       atBottom = false;
       log.scrollTop += above - log.clientHeight / 4;
-      place?.capture();
+      onscroll(); // no event fires if the list is too short to scroll
     });
   });
 
@@ -124,8 +124,11 @@
     if (!log) return;
     chat.scrollTarget = null; // so that a remounted list starts at the end
     const element = log.querySelector(`[data-seq="${seq}"]`);
-    // The message may have expired under the retention policy.
-    if (!element) return void (!chat.failed && page.toasts.show(t.gone));
+    if (!element) {
+      if (chat.failed) return;
+      page.toasts.show(t.gone); // it has expired, or was purged
+      return onscroll();
+    }
     atBottom = false;
     element.scrollIntoView({ block: "center" });
     onscroll();

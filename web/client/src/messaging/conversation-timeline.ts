@@ -95,12 +95,14 @@ export class ConversationTimeline extends Emitter<TimelineEvents> implements Tim
   }
 
   newer(): Promise<void> {
-    return this.#load(async () => {
-      if (!this.hasNewer) return;
-      const posts = await this.#fetch({ after: this.#log.last, limit: PAGE });
-      this.#log.append(posts, posts.length < PAGE);
-      this.#show();
-    });
+    return this.#load(() => this.#newer());
+  }
+
+  async #newer(): Promise<void> {
+    if (!this.hasNewer) return;
+    const posts = await this.#fetch({ after: this.#log.last, limit: PAGE });
+    this.#log.append(posts, posts.length < PAGE);
+    this.#show();
   }
 
   newest(): Promise<void> {
@@ -112,11 +114,15 @@ export class ConversationTimeline extends Emitter<TimelineEvents> implements Tim
   /** Loads the page around a message, such as a search result. */
   around(seq: number): Promise<void> {
     return this.#load(async () => {
-      if (this.#log.has(seq)) return;
+      // A message that is missing inside the window no longer exists.
+      if (seq >= (this.#log.posts[0]?.seq ?? Infinity) && seq <= this.#log.last) return;
       const posts = await this.#fetch({ around: seq, limit: PAGE });
-      this.#log.show(posts, { older: (posts[0]?.seq ?? 1) > 1, live: false });
+      const last = posts.at(-1)?.seq ?? this.#newest();
+      // Half of the page is for `seq` and later messages. With fewer it is the newest, unless one arrived meanwhile.
+      const live = posts.filter((post) => post.seq >= seq).length < PAGE / 2 && last >= this.#log.last;
+      const since = this.#log.show(posts, { older: hasMoreBefore(posts), live, last });
       this.#changes.reset(newestChange(posts));
-      this.#show();
+      this.#show(since);
     });
   }
 
@@ -255,7 +261,9 @@ export class ConversationTimeline extends Emitter<TimelineEvents> implements Tim
     this.#typing.remove(post.from.id);
     this.#place(post);
     // A purge can empty the window, which leaves nothing to scroll for more.
-    const refill = async () => (this.#posts.length < PAGE / 2 ? this.#older() : undefined);
+    const refill = async () => {
+      if (this.#posts.length < PAGE / 2) await this.#older().then(() => this.#newer());
+    };
     if (post.purged) void this.#load(refill).catch(() => undefined);
   }
 
