@@ -55,6 +55,13 @@ test("a message waits out a long rate limit, but not slow mode", async () => {
   await expect(room.chat("by v0.1.0")).rejects.toMatchObject({ retryAfter: 60_000 });
 });
 
+test("a newcomer's rate is not waited out, which would reorder their messages", async () => {
+  const room = await client.join("lounge", { slots: 0 });
+  const { error } = limited(1_000);
+  server.answers["chat"] = () => ({ error: { ...error, data: { ...error.data, cooldown: true, newcomer: true } } });
+  await expect(room.chat("too fast")).rejects.toMatchObject({ retryAfter: 1_000 });
+});
+
 test.each([
   [{ mentions: ["group:1"], mentioned: true }, true],
   [{ mentions: ["group:1", "ben"] }, false],

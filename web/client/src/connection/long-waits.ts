@@ -8,8 +8,9 @@ const UNMARKED = /^slow mode|transcription quota/u;
 
 /**
  * Whether a rate limit is to be reported to the caller, and not waited out. Slow mode, the transcription quota and the
- * limit on reports can last for hours.
+ * limit on reports can last for hours. A newcomer's messages would each wait by themselves, and arrive out of order.
  */
 export function isLongWait(method: Method, { data, message, retryAfter = 0 }: HubbubError): boolean {
+  if (data["newcomer"]) return true;
   return retryAfter > MAX_WAIT && (data["cooldown"] === true || method === "report" || UNMARKED.test(message));
 }
