@@ -97,3 +97,41 @@ test("a raid is cleaned up from the Members page", async ({ person, server }) =>
     await expect(ben.get("settings-refuseDirect")).toBeChecked();
   });
 });
+
+test("new messages appear after a purge of unread ones, and a refused one says why", async ({ person, server }) => {
+  const [ada, ben, cy] = [await person("Ada"), await person("Ben", { viewport }), await person("Cy")];
+  const house = new House(server);
+  for (const one of [ada, ben, cy]) await house.settle(one);
+  const [{ room }] = (await ask(ada.page, [["make_room", { name: "den", textOnly: true }]])) as [
+    { room: { conversation: string } },
+  ];
+  const post = (text: string, reply?: number): [string, object] => [
+    "post",
+    { conversation: room.conversation, text, reply },
+  ];
+  await ask(ada.page, [post("The rules")]);
+  await ben.page.goto(`${server.url}/r/den`);
+  await expect(ben.get("chat-message")).toHaveCount(1);
+  await ben.page.goto("about:blank");
+  const junk = Array.from({ length: 60 }, () => post("Free coins"));
+  const [{ account }] = (await ask(cy.page, [["account", {}], ...junk])) as [{ account: { id: string } }];
+  await ask(ada.page, [post("Stop it", 30), ["purge_users", { users: [account.id], since: 0 }]]);
+
+  await ben.page.goto(`${server.url}/r/den`);
+  await expect(ben.get("chat-message")).toHaveCount(2);
+  await ask(ada.page, [post("All clear")]);
+  await expect(ben.get("chat-message").last()).toContainText("All clear");
+  await ben.page.getByRole("button", { name: "Earlier message" }).click();
+  await expect(ben.get("toast")).toContainText("no longer exists");
+  await ask(ada.page, [post("Carry on")]);
+  await expect(ben.get("chat-message").last()).toContainText("Carry on");
+
+  await ask(cy.page, [["set_privacy", { refuseDirect: true }]]);
+  const [{ conversation }] = (await ask(ben.page, [["open_conversation", { user: account.id }]])) as [
+    { conversation: { id: string } },
+  ];
+  await ben.page.goto(`${server.url}/c/${conversation.id}`);
+  await ben.get("chat-input").fill("Hello");
+  await ben.get("chat-input").press("Enter");
+  await expect(ben.get("chat-messages").getByRole("alert")).toContainText("doesn’t accept direct messages from you");
+});

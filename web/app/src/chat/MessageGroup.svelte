@@ -10,6 +10,7 @@
   import { describeFiles } from "../text/files";
   import { plain } from "../text/plain";
   import type { Entry } from "../text/timeline";
+  import { unsentMessage } from "../text/unsent";
   import { contextMenu, type MenuAnchor } from "../ui/context-menu";
   import Icon from "../ui/Icon.svelte";
   import Avatar from "../ui/Avatar.svelte";
@@ -83,8 +84,7 @@
 {#snippet status(entry: Entry)}
   {#if entry.delivery === "failed"}
     <p class="status failed" role="alert">
-      <Icon name="alert" size={15} />
-      {entry.wrongName ? t.wrongName : t.failed}
+      <span><Icon name="alert" size={15} /> {unsentMessage(entry, language.t)}</span>
       <button type="button" onclick={() => chat.retry(entry)}>
         {canSendRest(entry) ? language.t.files.sendRest : t.retry}
       </button>
@@ -358,8 +358,14 @@
     color: var(--ink-soft);
   }
   .failed {
+    flex-wrap: wrap;
     color: var(--alarm);
     font-weight: 600;
+  }
+  .failed > span {
+    display: flex;
+    align-items: center;
+    gap: inherit;
   }
   .failed button {
     padding: 4px 6px;

@@ -1,4 +1,4 @@
-import type { CallRecord, PostFile, Reaction, Upload, User, WebPage } from "@hubbub/client";
+import type { CallRecord, HubbubError, PostFile, Reaction, Upload, User, WebPage } from "@hubbub/client";
 
 export type Delivery = "sending" | "sent" | "unkept" | "delivered" | "stored" | "failed";
 
@@ -20,8 +20,8 @@ export interface Entry {
   /** Unix milliseconds. */
   time: number;
   delivery: Delivery;
-  /** A private message failed because its recipient has not authenticated the name in `peer`. */
-  wrongName?: boolean;
+  /** Why its delivery has failed. */
+  error?: Partial<HubbubError>;
   /** The sequence number in a stored conversation. */
   seq?: number;
   /** The `seq` of the replied-to message. */

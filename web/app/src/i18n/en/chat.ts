@@ -14,6 +14,7 @@ export const chat = {
   beginning: "This is the start of the conversation.",
   sending: "sending…",
   failed: "Not sent.",
+  refused: "This person doesn’t accept direct messages from you.",
   retry: "Resend",
   charactersLeft: (n: number) => (n >= 0 ? `${n} left` : `${-n} too many`),
   whisperTo: (name: string) => `Private to ${name}`,

@@ -15,6 +15,7 @@ export const chat: typeof en.chat = {
   beginning: "这是对话的开头。",
   sending: "正在发送…",
   failed: "发送失败。",
+  refused: "对方不接收您的私信。",
   retry: "重新发送",
   charactersLeft: (n) => (n >= 0 ? `还可输入 ${n} 字` : `超出 ${-n} 字`),
   whisperTo: (name) => `私聊 ${name}`,

@@ -476,7 +476,7 @@ export class Chat {
   #entryOf(post: TimelinePost): Entry {
     const known = this.#known.get(post);
     if (known) return known;
-    const { kind, from, status, conversation: _, change: _change, pending: _pending, error: _error, ...rest } = post;
+    const { kind, from, status, conversation: _, change: _change, pending: _pending, ...rest } = post;
     const entry: Entry = {
       ...rest,
       ...(!this.kept && this.mentions.resolve(post.text, from)),

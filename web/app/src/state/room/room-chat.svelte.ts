@@ -277,8 +277,7 @@ export class RoomChat extends Chat {
       if (this.client.home?.account && this.#room.key === undefined)
         await this.client.conversations.open({ user: entry.peer!.user }).catch(() => {});
     } catch (error) {
-      const wrongName = (error as Partial<HubbubError>).data?.["encryption"] === "name_mismatch";
-      this.#change(entry, { delivery: "failed", wrongName });
+      this.#change(entry, { delivery: "failed", error: error as Partial<HubbubError> });
     }
   }
 
