@@ -72,6 +72,7 @@ func TestPauseStopsGuestsAndNewAccountsOnAllNodes(t *testing.T) {
 		require.NoError(t, err)
 		bea.MustPost(tea, "again")
 		gus.MustChat("again")
+		time.Sleep(time.Second) // the other node writes its audit log in the background
 		for _, action := range []string{"server.newcomers_paused", "server.newcomers_resumed"} {
 			assert.Equal(t, mod.User(), auditLog(owner, object{"action": action})[0].Actor.ID)
 		}
