@@ -14,6 +14,7 @@ import (
 	"hubbub/api/module"
 	"hubbub/api/wire"
 	"hubbub/internal/policy"
+	"hubbub/service/admin/timeouts"
 	"hubbub/service/media/recording"
 	"hubbub/service/user/accountcommand"
 	"hubbub/service/user/accounts"
@@ -211,6 +212,11 @@ func newSignIn(b *base, core accountCore, users userArea, rooms roomArea, signal
 		PasswordCost:    b.cfg.PasswordCost,
 		Guest:           signal.Sessions().Guest,
 		IsAddressBanned: func(network netip.Prefix) bool { return b.sources.addressBans.Covers(network, time.Now()) },
+		IsAddressTimedOut: func(network netip.Prefix) bool {
+			return timeouts.Of(users.records, "", network.String(), time.Now()).Until != 0
+		},
+		HasRoomBanSince: rooms.catalog.HasBannedSince,
+		NoteAddress:     users.directory.NoteAddress,
 		Invited: func(ctx context.Context, who identity.User, names []string) error {
 			return rooms.catalog.Invite(ctx, who, names, "")
 		},

@@ -101,6 +101,7 @@ func (s *Service) describe(ctx context.Context, c caller.Caller, user string) (d
 	case err == nil:
 		return directory.Connection{
 			Name:      a.Name,
+			Network:   cmp.Or(s.cfg.Users.AddressesOf(ctx, user)...),
 			Moderator: a.Role == accountdb.Owner || a.Role == accountdb.Moderator,
 		}, nil
 	case !errors.Is(err, accountdb.ErrNotFound):

@@ -50,8 +50,10 @@ func detailsOf(store *records.Store, timeout records.Record) (d details) {
 	return d
 }
 
-// Directory resolves user IDs. Both methods may block until ctx ends.
+// Directory resolves user IDs. Its methods may block until ctx ends.
 type Directory interface {
+	// AddressesOf returns the networks that a user is connected from, or has left recently.
+	AddressesOf(ctx context.Context, user string) []string
 	// Connected returns those of the users who are connected to any node.
 	Connected(ctx context.Context, users ...string) map[string]directory.Connection
 	// Names returns the users' names by ID, or a not-found error for an unknown user.

@@ -26,6 +26,8 @@ func (d fakeDirectory) Connected(context.Context, ...string) map[string]director
 	return d
 }
 
+func (fakeDirectory) AddressesOf(context.Context, string) []string { return nil }
+
 func (fakeDirectory) Names(context.Context, caller.Caller, ...string) (map[string]string, error) {
 	return nil, wire.NotFound("user not found")
 }

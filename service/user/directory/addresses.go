@@ -2,8 +2,10 @@ package directory
 
 import (
 	"context"
+	"net/netip"
 	"slices"
 
+	"hubbub/api/identity"
 	"hubbub/cluster/rpc"
 )
 
@@ -21,6 +23,11 @@ func (d *Directory) localAddresses(user string) (networks []string) {
 		}
 	}
 	return append(networks, d.departed.networksOf(user)...)
+}
+
+// NoteAddress remembers the network of an account that has not connected, as if it had just left.
+func (d *Directory) NoteAddress(user identity.User, network netip.Prefix) {
+	d.departed.add(user, false, network)
 }
 
 // AddressesOf returns a few of the networks that a user is connected from on any node, or has left recently.

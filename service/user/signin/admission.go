@@ -3,8 +3,10 @@ package signin
 import (
 	"context"
 	"errors"
+	"net/netip"
 	"time"
 
+	"hubbub/api/access"
 	"hubbub/api/grants"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
@@ -20,6 +22,10 @@ const (
 	signUpBurst     = 12
 	linkSignUpBurst = 100
 )
+
+// roomBanHold is how long a ban from a room holds the sign-ups from its address. It is far shorter than the ban, because
+// any host can impose one, and a whole school may share the address.
+const roomBanHold = 7 * 24 * time.Hour
 
 // Applicant is what speaks for or against a user who asks for an account.
 type Applicant struct {
@@ -41,7 +47,7 @@ type Admission struct {
 func (s *Service) Admit(ctx context.Context, r *accounthttp.Request, who Applicant) (Admission, error) {
 	settings := s.cfg.Accounts.Settings()
 	var limit *quota.NetworkLimiter
-	held := who.Held || settings.Newcomers.PausedAfter != 0 || s.cfg.IsAddressBanned(quota.Network(r.Address))
+	held := who.Held || settings.Newcomers.PausedAfter != 0 || s.mayEvade(quota.Network(r.Address), settings.Newcomers)
 	switch {
 	case who.Link != "":
 		l, err := s.findLink(ctx, who.Link)
@@ -78,6 +84,12 @@ func (s *Service) Admit(ctx context.Context, r *accounthttp.Request, who Applica
 	return Admission{accountdb.Active, who.Link}, nil
 }
 
+// mayEvade reports whether a new account from a network could belong to a user who is under moderation.
+func (s *Service) mayEvade(network netip.Prefix, newcomers access.Newcomers) bool {
+	return s.cfg.IsAddressBanned(network) || newcomers.Limited &&
+		(s.cfg.IsAddressTimedOut(network) || s.cfg.HasRoomBanSince(network, time.Now().Add(-roomBanHold)))
+}
+
 // Create stores and reports an admitted account, with its identity at a provider if by is not nil. It fails like
 // [accountdb.Store.CreateWithIdentity], and can then be called again.
 func (s *Service) Create(
@@ -102,6 +114,7 @@ func (s *Service) Create(
 			identity.Identity{User: identity.User{ID: a.User, Name: a.Name}})
 	}
 	s.auditOwn(r, a, "account.created", details)
+	s.cfg.NoteAddress(identity.User{ID: a.User, Name: a.Name}, quota.Network(r.Address))
 	s.cfg.Created(a)
 	s.cfg.Log.Info("account created", "login", a.Login, "user", a.User, "role", a.Role, "state", a.State)
 	if len(rooms) > 0 && s.cfg.Invited != nil {

@@ -68,6 +68,12 @@ type Config struct {
 	Log     *slog.Logger
 	// IsAddressBanned reports whether a ban from the server covers a network. It must not block.
 	IsAddressBanned func(netip.Prefix) bool
+	// IsAddressTimedOut reports whether a user's timeout covers a network. It must not block.
+	IsAddressTimedOut func(netip.Prefix) bool
+	// HasRoomBanSince reports whether a ban from a room, imposed after a time, covers a network. It must not block.
+	HasRoomBanSince func(netip.Prefix, time.Time) bool
+	// NoteAddress is called with a new account's network, so that a ban can cover it. It must not block.
+	NoteAddress func(identity.User, netip.Prefix)
 }
 
 // Service is safe for concurrent use.

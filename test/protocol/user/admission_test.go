@@ -73,6 +73,59 @@ func TestEveryWayToAnAccountIsHeldForApproval(t *testing.T) {
 	want(false, "198.51.100.7", "afterwards")
 }
 
+func TestSignUpAfterTimeoutOrRoomBanIsHeldIfNewcomersAreLimited(t *testing.T) {
+	inprocess.Test(t, nil, func(t *testing.T, node *inprocess.Server) {
+		s := own(t, node)
+		owner := s.ada()
+		link := invite(owner, object{})
+		owner.MustCall("make_room", object{"name": "hall"}, nil)
+		signUp := func(address string) client.Account {
+			return s.browserAt(address).signUp(testclient.Unique("new"), link).Account
+		}
+		const timedOut, bannedAccount, bannedGuest = "198.51.100.1", "198.51.100.2", "198.51.100.3"
+		want := func(when string, states ...string) {
+			t.Helper()
+			var got []string
+			for _, address := range []string{timedOut, bannedAccount, bannedGuest, "198.51.100.4"} {
+				got = append(got, signUp(address).State)
+			}
+			require.Equal(t, states, got, when)
+		}
+
+		offline := signUp(timedOut).ID
+		owner.MustCall("timeout", object{"user": offline, "duration": time.Hour.Milliseconds()}, nil)
+		val := s.browserAt(bannedAccount)
+		val.signUp("val", link)
+		member, guest := val.connect(client.ConnectParams{}), s.From(bannedGuest).Guest(t, "Gus")
+		for _, p := range []*person{member, guest} {
+			p.MustCall("join", object{"room": "hall"}, nil)
+			owner.MustCall("moderate", object{"room": "hall", "user": p.User(), "action": "ban"}, nil)
+		}
+		want("by default", "active", "active", "active", "active")
+		owner.MustCall("change_server", object{"limitNewcomers": true}, nil)
+		want("with the limit", "waiting", "waiting", "waiting", "active")
+		owner.MustCall("timeout", object{"user": offline, "duration": 0}, nil)
+		owner.MustCall("set_room_role", object{"room": "hall", "user": member.User(), "role": nil}, nil)
+		want("after two are lifted", "active", "active", "waiting", "active")
+	})
+}
+
+func TestBanOfWaitingAccountCoversItsSignUpAddress(t *testing.T) {
+	inprocess.Test(t, nil, func(t *testing.T, node *inprocess.Server) {
+		s := own(t, node)
+		owner := s.ada()
+		link, b := invite(owner, object{}), s.browserAt("198.51.100.7")
+		owner.MustCall("pause_newcomers", object{"paused": true}, nil)
+		owner.MustCall(
+			"ban_accounts",
+			object{"users": []string{b.signUp("val", link).Account.ID}, "address": true},
+			nil,
+		)
+		owner.MustCall("pause_newcomers", object{"paused": false}, nil)
+		require.Equal(t, "waiting", b.signUp("val2", link).Account.State)
+	})
+}
+
 func TestUnlimitedLinkAdmitsAClassButNoFlood(t *testing.T) {
 	inprocess.Test(t, nil, func(t *testing.T, node *inprocess.Server) {
 		s := own(t, node)

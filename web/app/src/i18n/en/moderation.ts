@@ -90,7 +90,7 @@ export const moderation = {
     waiting: "Waiting for approval",
     limit: "Slow down newcomers",
     limitHint:
-      "Guests, and accounts on their first day, can send 15 messages a minute. Each mention counts as one more.",
+      "Guests, and accounts on their first day, can send 15 messages a minute. Each mention counts as one more. After a timeout or room ban, sign-ups from that network need approval.",
     limitLogged: "Slow down newcomers:",
     on: "On",
     off: "Off",

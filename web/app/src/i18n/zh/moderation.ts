@@ -85,7 +85,8 @@ export const moderation: typeof en.moderation = {
     resume: "恢复",
     waiting: "等待审核",
     limit: "限制新人发言速度",
-    limitHint: "访客和注册未满一天的账户每分钟可发 15 条消息，每个提及另算一条。",
+    limitHint:
+      "访客和注册未满一天的账户每分钟可发 15 条消息，每个提及另算一条。有人被禁言或被房间封禁后，来自同一网络的注册需经审核。",
     limitLogged: "限制新人发言速度：",
     on: "开启",
     off: "关闭",
