@@ -158,6 +158,29 @@ describe("a room", () => {
     expect(device.current.enabled).toBe(false);
   });
 
+  it("starts muted after a mute in the previous room, until the user unmutes", async () => {
+    const [first, second] = [probe(() => Hubbub.useRoom("lounge")), probe(() => Hubbub.useRoom("garden"))];
+    const device = probe(Hubbub.useMicrophone);
+    await show(first, second, device);
+    await perform(first.current.join);
+    await perform(device.current.toggle);
+    await perform(second.current.join, 5_000);
+    expect(server.connection.last("join")?.params).toMatchObject({ room: "garden", muted: true });
+    await perform(device.current.toggle);
+    await perform(first.current.join, 5_000);
+    expect([first.current.room?.muted, device.current.enabled]).toEqual([false, true]);
+  });
+
+  it("is muted by a mute during the join", async () => {
+    const getUserMedia = browser.devices.getUserMedia.bind(browser.devices);
+    browser.devices.getUserMedia = (wanted) => sleep(2_000).then(() => getUserMedia(wanted));
+    const [room, device] = [probe(() => Hubbub.useRoom("lounge")), probe(Hubbub.useMicrophone)];
+    await show(room, device);
+    await perform(room.current.join);
+    await perform(device.current.toggle, 3_000);
+    expect([room.current.room?.muted, device.current.enabled]).toEqual([true, false]);
+  });
+
   it("has a chat, whose failures are reported", async () => {
     const [room, chat] = [probe(() => Hubbub.useRoom("lounge")), probe(Hubbub.useChat)];
     await show(room, chat);
@@ -222,6 +245,7 @@ describe("a call", () => {
   it.each([{ elsewhere: true }, {}])("that was answered in another tab is left alone: %o", async (flag) => {
     await notify("call", { call: { ...accepted, ...flag } });
     expect(calls.current).toMatchObject({ incoming: [], active: undefined });
+    expect(calls.current.elsewhere?.id).toBe("elsewhere" in flag ? "c1" : undefined);
     await render(null);
     expect([browser.devices.requested, count("join"), count("hangup")]).toEqual([[], 0, 0]);
   });
@@ -250,6 +274,16 @@ describe("a call", () => {
     await answer();
     await render(null);
     expect([microphone.readyState, count("hangup"), openConnections()]).toEqual(["ended", 1, 0]);
+  });
+
+  it("is hung up when the page closes", async () => {
+    await answer();
+    const listen = vi.spyOn(window, "addEventListener");
+    await show(room, probe(Hubbub.useCalls));
+    // A browser runs capturing listeners and their microtasks before the client's own listener. Node does not.
+    const [, listener] = listen.mock.calls.findLast(([type, , options]) => type === "pagehide" && options)!;
+    await perform(listener as () => void);
+    expect(count("hangup")).toBe(1);
   });
 
   it("is hung up when the user joins a room", async () => {

@@ -38,6 +38,13 @@ function Wrapper({ id, className, style, lang, ...given }: HubbubRoomProps, ref:
   const provided = useContext(Context);
   const props = { ...(provided && { server: provided.url, token: provided.token, client: provided.store }), ...given };
   useImperativeHandle(ref, () => (define(), element.current!), []);
+  // A hidden `<Activity>` ends effects but keeps the element. StrictMode restarts them before the microtask.
+  const effects = useRef(0);
+  useEffect(() => {
+    const shown = element.current!;
+    effects.current++;
+    return () => queueMicrotask(() => void (--effects.current === 0 && shown.isConnected && shown.leave()));
+  }, []);
   // React does not set a custom element's properties and listeners when it hydrates, and React 18 never does.
   useEffect(() => {
     define();

@@ -3,25 +3,40 @@ import type { VideoStatus } from "../media/room-options.js";
 import type { Room } from "../room.js";
 import { useStore } from "./provider.js";
 import { joined, useCurrentRoom, useRoomValue } from "./room.js";
-import { useAction } from "./state.js";
+import { useAction, useValue } from "./state.js";
 
-/** The returned functions resolve to whether they succeeded, and otherwise set `error`. */
-function useDevice(isOn: (room: Room) => boolean, set: (room: Room, on: boolean) => Promise<void>) {
-  const room = useCurrentRoom();
+/** The returned functions resolve to whether they succeeded, and otherwise set `error`. `set` must be stable. */
+function useSwitch(enabled: boolean, set: (on: boolean) => unknown) {
   const [error, run] = useAction();
-  const enabled = useRoomValue(["publishing"], isOn) ?? false;
-  // `isOn` and `set` depend only on their arguments.
-  const setEnabled = useCallback((on: boolean) => run(() => set(joined(room), on)), [room, run]);
+  const setEnabled = useCallback((on: boolean) => run(() => set(on)), [set, run]);
   const toggle = useCallback(() => setEnabled(!enabled), [setEnabled, enabled]);
   return { enabled, setEnabled, toggle, error };
 }
 
-/** `enabled` means unmuted. It also turns false when a host mutes the user, or the device is lost. */
+/** `isOn` and `set` must depend only on their arguments. */
+function useDevice(isOn: (room: Room) => boolean, set: (room: Room, on: boolean) => Promise<void>) {
+  const room = useCurrentRoom();
+  const setHere = useCallback((on: boolean) => set(joined(room), on), [room]);
+  return useSwitch(useRoomValue(["publishing"], isOn) ?? false, setHere);
+}
+
+/**
+ * `enabled` means unmuted. It also turns false when a host mutes the user, or the device is lost. Outside a room, it is
+ * the choice for the next room or call.
+ */
 export function useMicrophone() {
-  return useDevice(
-    (room) => !room.muted,
-    (room, on) => room.setMuted(!on),
+  const store = useStore();
+  const chosen = useValue(store.muted);
+  const muted = useRoomValue(["publishing"], (room) => room.muted) ?? chosen;
+  const set = useCallback(
+    (on: boolean) => {
+      const room = store.currentRoom.get();
+      if (!on || !room) store.muted.set(!on);
+      return room?.setMuted(!on);
+    },
+    [store],
   );
+  return useSwitch(!muted, set);
 }
 
 export function useCamera() {

@@ -9,6 +9,8 @@ export interface CallsState {
   readonly incoming: readonly Call[];
   /** The call that this tab has placed or answered, while it rings or is accepted. */
   readonly active?: Call | undefined;
+  /** The user's call in another tab or on another device. `client.hangup` ends it. */
+  readonly elsewhere?: Call | undefined;
   /** This tab's previous call, whose `state` says how it ended. */
   readonly ended?: Call | undefined;
   /** Why the last action failed, or why the call has no microphone. */
@@ -31,7 +33,13 @@ export class OwnCall extends State<CallsState> {
   /** An effect. The hangup waits for a microtask, so that one component can replace another in the same commit. */
   show(): () => void {
     this.#components++;
-    return () => queueMicrotask(() => --this.#components === 0 && this.end());
+    // No later page rejoins the call. This captures, to come before the client closes its connection.
+    const hangUp = () => this.end();
+    window.addEventListener("pagehide", hangUp, { capture: true });
+    return () => {
+      window.removeEventListener("pagehide", hangUp, { capture: true });
+      queueMicrotask(() => --this.#components === 0 && this.end());
+    };
   }
 
   /** Makes it this tab's call instead of any earlier one, to be joined once it is accepted. */
@@ -66,6 +74,8 @@ export class OwnCall extends State<CallsState> {
     const own = calls.find(({ id, elsewhere }) => id === this.#own?.id && !elsewhere && !this.#own.seat.isClosed);
     if (!own) this.#own?.seat.close();
     else if (own.state === "accepted") void this.#own?.seat.join();
-    this.set({ ...this.get(), ...change, incoming, active: own && incoming.includes(own) ? undefined : own });
+    const elsewhere = calls.find((call) => call.elsewhere && !incoming.includes(call));
+    const active = own && incoming.includes(own) ? undefined : own;
+    this.set({ ...this.get(), ...change, incoming, active, elsewhere });
   }
 }

@@ -11,7 +11,7 @@ import { OwnCall } from "./own-call.js";
 import { State } from "./state.js";
 
 /** Milliseconds before another `connect`, and up to as many again of jitter. */
-const RETRY = 5_000;
+const [RETRY, RETRY_AFTER_END] = [5_000, 500];
 const MAX_WHISPERS = 1_000;
 
 export interface ConnectionStatus {
@@ -25,6 +25,8 @@ export interface ConnectionStatus {
 export class Store extends Client {
   readonly connection = new State<ConnectionStatus>({ state: "idle" });
   readonly currentRoom = new State<Room | undefined>(undefined);
+  /** A mute outlasts its room, so that no later room or call opens the microphone. */
+  readonly muted = new State(false);
   readonly whisperLog = new State<readonly ReceivedWhisper[]>([]);
   readonly ownCall = new OwnCall(this);
   #token: ClientOptions["token"];
@@ -37,7 +39,7 @@ export class Store extends Client {
     this.#token = options.token;
     this.on("state", (state, { error }) => this.connection.set({ state, user: this.user, error }));
     // Removal from a room ends the session, but the user should still get calls and whispers.
-    this.on("ended", () => this.#connectLater());
+    this.on("ended", () => this.#connectLater(RETRY_AFTER_END));
   }
 
   start(): void {
@@ -66,8 +68,10 @@ export class Store extends Client {
 
   override async join(name: string, options?: JoinOptions): Promise<Room> {
     if (!this.#started) throw notConnected();
-    const room = await super.join(name, options);
+    const room = await super.join(name, { ...options, ...(this.muted.get() && { muted: true }) });
     if (room !== this.room || room === this.currentRoom.get()) return room;
+    if (this.muted.get() && !room.muted) room.setMuted(true).catch(() => undefined); // muted during the join
+    room.on("muted", (muted) => room.hasLeft || this.muted.set(muted));
     room.on("left", () => this.currentRoom.set(undefined));
     room.on("participants", () => stopListenerMedia(room));
     this.currentRoom.set(room);
@@ -94,13 +98,13 @@ export class Store extends Client {
     clearTimeout(this.#timer);
     this.connect().catch((cause: unknown) => {
       const { code, reason } = toHubbubError(cause);
-      if (code === 0 ? reason !== "closed" : code === 429 || code >= 500) this.#connectLater();
+      if (code === 0 ? reason !== "closed" : code === 429 || code >= 500) this.#connectLater(RETRY);
     });
   }
 
-  #connectLater(): void {
+  #connectLater(delay: number): void {
     clearTimeout(this.#timer);
-    if (this.#started) this.#timer = setTimeout(() => this.#connect(), RETRY * (1 + Math.random()));
+    if (this.#started) this.#timer = setTimeout(() => this.#connect(), delay * (1 + Math.random()));
   }
 }
 
