@@ -23,6 +23,8 @@ import (
 // maxStreams limits a node's connections with audio.
 const maxStreams = 200
 
+var closeRevoked = wire.Status{Code: 4001, Text: "the new token lacks hubbub.agent"}
+
 // Seat is what an agent needs of its room membership.
 type Seat interface {
 	caller.Seat
@@ -69,7 +71,13 @@ func (s *Service) Module() module.Module {
 		Notifications: []wire.NotificationSpec{
 			noticeSpeaking.Spec(), noticeGap.Spec(), noticePlayed.Spec(), noticeDropped.Spec(),
 		},
-		Hooks: module.Hooks{Joined: s.joined, Leaving: s.leaving, Closed: s.closed, Request: s.refuseWebRTC},
+		Hooks: module.Hooks{
+			Joined:        s.joined,
+			Leaving:       s.leaving,
+			Closed:        s.closed,
+			GrantsChanged: s.grantsChanged,
+			Request:       s.refuseWebRTC,
+		},
 	}
 }
 
@@ -163,6 +171,12 @@ func (s *Service) closed(c *online.Client) {
 	if st != nil {
 		st.exit(nil)
 		s.permits.Release(st.quotaKey, 1)
+	}
+}
+
+func (s *Service) grantsChanged(c *online.Client) {
+	if st, who := s.find(c.Session), c.Identify(); st != nil && !who.Bot && !who.Grants.Agent {
+		st.conn.Close(closeRevoked)
 	}
 }
 

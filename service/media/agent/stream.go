@@ -77,7 +77,7 @@ func (st *stream) exit(v *visit) {
 	if st.visit == nil || v != nil && v != st.visit {
 		return
 	}
-	v, st.visit = st.visit, nil
+	v, st.visit, st.odd = st.visit, nil, nil
 	close(v.finished)
 	v.feed.Close()
 	v.hearing.end()

@@ -209,6 +209,8 @@ func TestAgentRefusals(t *testing.T) {
 		bot.Say(make([]byte, 5<<20))
 	}
 	wantDropped(bot, "queue_full")
+	_ = bot.Call(t.Context(), "renew", map[string]string{"token": testclient.Token(t, bot.User(), nil)}, nil) // closes
+	bot.WantClosed(4001)
 }
 
 func TestAgentIsToldOfAWrongFormat(t *testing.T) {
