@@ -31,3 +31,7 @@ test("lists have the time of today, the weekday of this week, then the date", ()
   const day = 86_400_000;
   expect([now, now - 2 * day, now - 9 * day].map((time) => when.lately(time, now))).toEqual(["12:00", "Mon", "1 Jun"]);
 });
+
+test("Chinese calls a past moment “just now”", () => {
+  expect(new TimeFormatter("zh-CN").ago(now - 5000, now)).toBe("刚刚");
+});

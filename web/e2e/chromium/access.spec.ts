@@ -125,7 +125,9 @@ test("a host removes a moderator from a room that keeps moderators out", async (
   await expect(ben.page.locator("[data-name=Mo]").getByTestId("room-role")).toBeEnabled();
   await ben.get("room-readers").click();
   const row = ben.page.locator("[data-testid=reader][data-name=Mo]");
-  await expect(row.getByTestId("remove-reader")).toBeVisible();
+  await row.getByTestId("remove-reader").click();
+  await ben.get("confirm").click();
+  await expect(row).toHaveCount(0);
 });
 
 test("a moderator's invites can be kept when they lose their rights, or restored later", async ({ person, server }) => {
