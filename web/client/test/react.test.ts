@@ -277,12 +277,13 @@ describe("a call", () => {
   });
 
   it("is hung up when the page closes", async () => {
-    await answer();
     const listen = vi.spyOn(window, "addEventListener");
-    await show(room, probe(Hubbub.useCalls));
-    // A browser runs capturing listeners and their microtasks before the client's own listener. Node does not.
-    const [, listener] = listen.mock.calls.findLast(([type, , options]) => type === "pagehide" && options)!;
-    await perform(listener as () => void);
+    await render(null);
+    await show(room, calls);
+    await notify("call", { call: ringing });
+    await answer();
+    // A browser runs the first listener's microtasks before the next listener. A dispatch by script does not.
+    await perform(listen.mock.calls.find(([type]) => type === "pagehide")![1] as () => void);
     expect(count("hangup")).toBe(1);
   });
 

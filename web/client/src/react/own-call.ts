@@ -33,13 +33,7 @@ export class OwnCall extends State<CallsState> {
   /** An effect. The hangup waits for a microtask, so that one component can replace another in the same commit. */
   show(): () => void {
     this.#components++;
-    // No later page rejoins the call. This captures, to come before the client closes its connection.
-    const hangUp = () => this.end();
-    window.addEventListener("pagehide", hangUp, { capture: true });
-    return () => {
-      window.removeEventListener("pagehide", hangUp, { capture: true });
-      queueMicrotask(() => --this.#components === 0 && this.end());
-    };
+    return () => queueMicrotask(() => --this.#components === 0 && this.end());
   }
 
   /** Makes it this tab's call instead of any earlier one, to be joined once it is accepted. */

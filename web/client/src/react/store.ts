@@ -33,6 +33,7 @@ export class Store extends Client {
   #started = false;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #roomWithVideo: Room | undefined;
+  readonly #hangUp = (): void => void this.ownCall.end();
 
   constructor(options: ClientOptions) {
     super(options);
@@ -44,11 +45,14 @@ export class Store extends Client {
 
   start(): void {
     this.#started = true;
+    // No later page rejoins a call. This must precede the listener with which the client closes its connection.
+    window.addEventListener("pagehide", this.#hangUp, { capture: true });
     this.#connect();
   }
 
   stop(): void {
     this.#started = false;
+    window.removeEventListener("pagehide", this.#hangUp, { capture: true });
     clearTimeout(this.#timer);
     if (!this.ownCall.end()) return void this.close();
     // Media stops now. The connection lasts until the hangup has been sent.
