@@ -73,7 +73,7 @@ type Standing struct {
 	BannedBy policy.Rank
 	// Capped means that the user's host role is suspended, as whoever gave it is restricted.
 	Capped bool
-	// ExcludesModerators means that server moderators have no rank in the room, and Excluded that the user is one.
+	// ExcludesModerators means that server moderators have no rank in the room, and Excluded that the user has none.
 	ExcludesModerators, Excluded bool
 	// Refusal is why the user may not enter, if Role is Outsider.
 	Refusal error

@@ -60,10 +60,8 @@ func (r *Rooms) Standing(name string, v Viewer) access.Standing {
 	if e == nil {
 		return standing
 	}
-	standing.Excluded, standing.ExcludesModerators = e.excludes(
-		v.Identity,
-	), e.ExcludeModerators &&
-		e.Enter == EnterInvited
+	standing.Excluded = e.excludes(v.Identity) || e.isOrphan(v.Identity)
+	standing.ExcludesModerators = e.ExcludeModerators && e.Enter == EnterInvited
 	standing.Capped = r.isSuspended(e, v.User.ID)
 	if e.bans(v.Identity, v.Network) {
 		standing.BannedBy = e.people[v.User.ID].Rank

@@ -396,10 +396,12 @@ func TestBotOfADisabledCreatorLeavesPrivateRooms(t *testing.T) {
 		bot := newUser(t, d.at, "bot", mod.must("make_bot", object{"name": "bot"}).field("token"))
 		mod.must("set_room_role", object{"room": tea, "user": bot.id, "role": "speaker"})
 		require.True(t, d.host.accessPage().reader(bot).Bot)
+		d.boss.must("change_person", object{"user": bot.id, "role": "moderator"})
 		bot.must("join", object{"room": tea})
 
 		d.boss.must("change_person", object{"user": mod.id, "state": "disabled"})
 		bot.session.WantClosed(client.CloseRemoved)
+		require.Empty(t, d.host.accessPage().reader(bot).Reason)
 		require.False(t, d.reads(bot))
 		bot.token = d.boss.must("change_bot", object{"user": bot.id, "token": "new"}).field("token")
 		require.True(t, d.reads(bot))
