@@ -28,6 +28,7 @@ async def main(resume=""):
                         await send("clear_audio")
                     case {"method": "speaking"}:
                         await socket.send(b"".join(heard))  # your answer goes here
+                        heard = []
         except websockets.ConnectionClosed:
             if socket.close_code in (1003, 4001, 4003, 4010):
                 sys.exit(socket.close_reason)

@@ -9,6 +9,7 @@ import (
 	"hubbub/api/wire"
 	"hubbub/internal/quota"
 	"hubbub/internal/task"
+	"hubbub/room"
 	"hubbub/sfu"
 	"hubbub/sfu/codec"
 	"hubbub/sfu/mix"
@@ -19,6 +20,8 @@ const (
 	maxQueued = wire.MaxBinary
 	// maxCatchUp is the number of frames that are made up for after the process was stalled.
 	maxCatchUp = 5
+	// connectTime is the number of frames that a caller's media may take to connect after they have joined.
+	connectTime = 50
 )
 
 // The values of audioDroppedEvent.Reason.
@@ -46,6 +49,8 @@ type visit struct {
 	hearing  *hearing
 	voice    *voice
 	finished chan struct{}
+	// held counts down the frames for which a greeting waits until the other party of a call can hear it.
+	held int
 }
 
 // enter starts the audio of the room that the session has joined.
@@ -63,6 +68,9 @@ func (st *stream) enter(tasks *task.Group) {
 		peer: peer, self: self.ID, feed: peer.Router().OpenFeed(), mixer: mix.New(codec.NewDecoder),
 		hearing: newHearing(st.format, st.conn, st.seat), voice: newVoice(st.format.SendRate, peer.Inject),
 		finished: make(chan struct{}),
+	}
+	if room.IsCall(st.seat.Room()) {
+		v.held = connectTime
 	}
 	st.mu.Lock()
 	defer st.mu.Unlock()
@@ -109,14 +117,16 @@ func (st *stream) run(v *visit) {
 		case <-ticker.C:
 		}
 		due := int(time.Since(start) / codec.FrameDuration)
-		for frames = max(frames, due-maxCatchUp); frames < due; frames++ {
-			st.tick(v)
+		for frames < due {
+			skipped := max(due-maxCatchUp-frames, 0)
+			st.tick(v, skipped)
+			frames += skipped + 1
 		}
 	}
 }
 
-// tick moves 20 ms of audio in each direction.
-func (st *stream) tick(v *visit) {
+// tick moves 20 ms of audio in each direction. skipped counts the frames before it that are not made up for.
+func (st *stream) tick(v *visit, skipped int) {
 	st.mu.Lock()
 	defer st.mu.Unlock()
 	if v != st.visit || isClosed(v.peer.Done()) {
@@ -124,8 +134,12 @@ func (st *stream) tick(v *visit) {
 	}
 	if !v.peer.IsPublishing() {
 		st.drop(v.voice.clear(), whileMuted)
+		st.odd = nil
 	}
-	if v.voice.tick() {
+	if v.held > 0 && len(st.seat.Participants()) > 1 {
+		v.held--
+	}
+	if v.held == 0 && v.voice.tick() {
 		st.conn.Send(noticePlayed.Frame(audioPlayedEvent{st.millis(st.played + v.voice.played)}))
 	}
 	if v.voice.refused {
@@ -135,8 +149,10 @@ func (st *stream) tick(v *visit) {
 	v.feed.Supply(v.mixer, func(p mix.Packet) {
 		if hears(p.Source) {
 			v.mixer.Push(p)
+			v.held = 0
 		}
 	})
+	v.hearing.missed += skipped
 	v.hearing.send(v.mixer.Next(), hears)
 }
 
