@@ -83,6 +83,7 @@ func newCalls(b *base, users userArea, hooks webhooks, sessions *signaling.Sessi
 		cfg.Refused = func(by caller.Caller, c call.Call) { chat.conversations.RecordRefusedCall(by, callRecord(c, 0)) }
 	}
 	if hooks.Hooks != nil {
+		cfg.WentOffline = hooks.WentOffline
 		cfg.BackendRings = func(ctx context.Context, user string) (name string, rings bool) {
 			if !hooks.RingsOffline() || !users.mayConnectLater(user) {
 				return "", false

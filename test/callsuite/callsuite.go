@@ -30,6 +30,7 @@ func Run(t *testing.T, open func(t *testing.T, limits call.Limits, now func() ti
 		"transition between states":   callsTransition,
 		"survive a round trip":        callsRoundTrip,
 		"are placed once":             callsArePlacedOnce,
+		"go offline once":             callsGoOfflineOnce,
 		"make users busy":             callsKeepBusy,
 		"are unique per pair":         callsAreUniquePerPair,
 		"are bounded":                 callsAreBounded,
@@ -286,6 +287,26 @@ func callsRenewLease(m *calls) {
 	m.move(c, call.Ended)
 	wantKept(call.Ended)
 	m.wantOf("ana")
+}
+
+func callsGoOfflineOnce(m *calls) {
+	c := m.make("1", "ada", "bea")
+	c.Backend = true
+	require.NoError(m.t, m.Create(m.t.Context(), c))
+	wantUnchanged := func(c call.Call) {
+		_, changed, err := m.Transition(m.t.Context(), c, call.Ringing)
+		require.NoError(m.t, err)
+		require.False(m.t, changed)
+	}
+	wantUnchanged(c)
+	c.Offline = true
+	pending := m.move(c, call.Ringing)
+	wantUnchanged(pending)
+	c.PlacedBy, c.Offline = "desk", false
+	m.move(c, call.Ringing)
+	wantUnchanged(pending)
+	c.Offline = true
+	wantUnchanged(m.move(c, call.Ringing))
 }
 
 func callsArePlacedOnce(m *calls) {

@@ -6,14 +6,23 @@
 -- ARGV[5]  TTL of the call in the new state, in milliseconds
 -- ARGV[6]  maximum number of retained finished calls
 -- ARGV[7]  minimum TTL of the keys, in milliseconds
--- ARGV[8]  call, in JSON, which replaces the stored one when it is placed or accepted
+-- ARGV[8]  call, in JSON, which replaces the stored one when it is placed, marked as offline or accepted
+
+-- Like Call.ringsAnew.
+local function rings_anew(call, stored)
+  if call.placed_by ~= stored.placed_by then
+    return not stored.placed_by
+  end
+  return call.offline and not stored.offline
+end
+
 local id, from, to, ttl = ARGV[2], ARGV[3], ARGV[4], tonumber(ARGV[5])
 local state, record = read(id)
 if not state then
   return {}
 elseif state ~= from then
   return {'unchanged', record}
-elseif to == 'ringing' and cjson.decode(string.sub(record, #state + 2)).placed_by then
+elseif to == 'ringing' and not rings_anew(cjson.decode(ARGV[8]), cjson.decode(string.sub(record, #state + 2))) then
   return {'unchanged', record}
 end
 if to == 'accepted' or to == 'ringing' then

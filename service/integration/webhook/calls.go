@@ -19,6 +19,14 @@ import (
 
 // Called queues the event for a call's new state. It does not block.
 func (h *Hooks) Called(c call.Call) {
+	h.queueCall(c, c.State == call.Ringing && c.Backend && !c.Pending())
+}
+
+// WentOffline queues call.offline for a call that is already ringing. It does not block.
+func (h *Hooks) WentOffline(c call.Call) { h.queueCall(c, true) }
+
+// queueCall queues a call's events. repeated means that some node has reported this state before.
+func (h *Hooks) queueCall(c call.Call, repeated bool) {
 	if !h.wants(string(callChanged)) && !h.wants(string(callOffline)) {
 		return
 	}
@@ -36,7 +44,11 @@ func (h *Hooks) Called(c call.Call) {
 		data.Duration = c.Duration(time.Now()).Milliseconds()
 	}
 	h.enqueue(newNote(time.Now(), func(tx *eventTx) error {
-		if err := tx.changeCall(data); err != nil || c.State != call.Ringing || !c.Offline {
+		var err error
+		if !repeated || h.isShared() { // a shared database drops the repetition, and keeps the order
+			err = tx.changeCall(data)
+		}
+		if err != nil || c.State != call.Ringing || !c.Offline {
 			return err
 		}
 		ring := offlineData{User: c.RingsFor(), ExpiresAt: c.Expires.UnixMilli(), Call: data}

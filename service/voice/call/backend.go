@@ -10,6 +10,7 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/wire"
 	"hubbub/cluster/node"
+	"hubbub/internal/policy"
 )
 
 // Pending reports whether the backend has started the call, and its caller has not answered. It then rings for the
@@ -79,8 +80,24 @@ func (cs *Calls) placed(ctx context.Context, c Call, lineage string, now time.Ti
 	return c, cs.refuseParties(c)
 }
 
-// watchPending times out a pending call. Neither party may be connected, so the node that has started it does this too.
-// That node is sent no changes, and reads them from the store.
+// checkCallee cancels a pending call in the name of a callee who can no longer be rung, and returns the current call.
+func (cs *Calls) checkCallee(ctx context.Context, c Call) Call {
+	others, _ := cs.table.read(ctx, c.To) // without the store, the call cannot be placed either
+	busy := slices.ContainsFunc(others, func(other Call) bool { return other.State == Accepted && other.ID != c.ID })
+	if !busy && !cs.Privacy.DoNotDisturb(c.To) && cs.Access.RestrictionsOf(c.To, "")&policy.ServerBan == 0 {
+		return c
+	}
+	cancelled := c
+	cancelled.EndedBy = c.To
+	current, _, err := cs.finish(ctx, cancelled, Cancelled)
+	if err != nil {
+		return c // watchPending tries again
+	}
+	return current
+}
+
+// watchPending times out a pending call and watches its parties. Neither may be connected, so the node that has started
+// it does this too. That node is sent no changes, and reads them from the store.
 func (cs *Calls) watchPending(known knownCall) {
 	current, err := cs.find(cs.ctx, known.call.ID)
 	switch {
@@ -88,6 +105,9 @@ func (cs *Calls) watchPending(known knownCall) {
 		cs.deliver(current)
 	case !time.Now().Before(known.ringsUntil):
 		cs.miss(known.call)
+	case err == nil:
+		cs.watchRung(current)
+		cs.Tasks.Go(func() { cs.checkCallee(cs.ctx, current) })
 	}
 }
 

@@ -58,6 +58,8 @@ type Access interface {
 	Watch(f func())
 	// IsRestricted reports whether a user is timed out, banned or disabled. It does not block.
 	IsRestricted(user string) bool
+	// RestrictionsOf returns a user's restrictions on the server, if room is "". It does not block.
+	RestrictionsOf(user, room string) policy.Restriction
 	// IsBot reports whether a user is a bot. It does not block.
 	IsBot(user string) bool
 }
@@ -83,9 +85,12 @@ type Config struct {
 	Reachable func(ctx context.Context, user string) (name string, reachable bool)
 	// BackendRings, if not nil, returns the name of an offline user whom the backend rings. It may wait for the database.
 	BackendRings func(ctx context.Context, user string) (name string, rings bool)
-	Tasks        *task.Group            // owns all goroutines
-	Counts       *prometheus.CounterVec // transitions made by this node, by state
-	Log          *slog.Logger
+	// WentOffline is required with BackendRings. One node calls it when the user for whom a call rings has lost their last
+	// connection. It must not block.
+	WentOffline func(c Call)
+	Tasks       *task.Group            // owns all goroutines
+	Counts      *prometheus.CounterVec // transitions made by this node, by state
+	Log         *slog.Logger
 }
 
 // Calls connects two users in a private room. Each call has a single state that all nodes agree on. It is safe for
@@ -171,6 +176,9 @@ func (cs *Calls) answer(ctx context.Context, user, id, lineage string, now time.
 		if c, _, err = cs.transition(ctx, c, Missed); err != nil {
 			return Result{}, asError(err)
 		}
+	}
+	if c.State == Ringing && c.Pending() && lineage != "" {
+		c = cs.checkCallee(ctx, c)
 	}
 	if state := c.stateFor(user); state != Ringing {
 		return Result{}, wire.Conflict("the call is already %s", state)

@@ -97,7 +97,7 @@ func (m *MemoryStore) Transition(_ context.Context, c Call, to State) (Call, boo
 	switch {
 	case known == nil:
 		return Call{}, false, ErrNoCall
-	case known.State != c.State, to == Ringing && !known.Pending():
+	case known.State != c.State, to == Ringing && !c.ringsAnew(known.Call):
 		return known.Call, false, nil
 	case !to.Finished() && (m.isInCall(c.From) || m.isInCall(c.To)):
 		return known.Call, false, ErrBusy

@@ -56,6 +56,8 @@ type reachResponse struct {
 // protocol lists every constant of State.
 const unknownCall = "unknown"
 
+func (r reachResponse) isConnected() bool { return r.Devices > 0 }
+
 // hasCall reports whether the user is connected or may resume, and still takes the call to be active.
 func (r reachResponse) hasCall() bool {
 	return r.Expected && (r.Seated || r.Call == "" || !r.Call.Finished())
@@ -170,7 +172,7 @@ func (cs *Calls) reach(ctx context.Context, user string) (calleeInfo, error) {
 	if devices := cs.Hub.Of(user); len(devices) > 0 {
 		return calleeInfo{name: devices[0].Identify().User.Name, local: true, connected: true}, nil
 	}
-	response, found := cs.findUser(ctx, reachRequest{User: user}, func(r reachResponse) bool { return r.Devices > 0 })
+	response, found := cs.findUser(ctx, reachRequest{User: user}, reachResponse.isConnected)
 	if !found {
 		if cs.Reachable != nil && cs.sharesCalls() {
 			if name, reachable := cs.Reachable(ctx, user); reachable {

@@ -27,7 +27,10 @@ func (cs *Calls) EndUnwanted(user string, hasBlocked func(user, other string) bo
 					cs.Log.Debug("failed to end a call after a block", "err", err) // usually, another node has ended it
 				}
 			})
-		case doNotDisturb && (c.To == user || c.Pending()) && c.State == Ringing:
+		case !doNotDisturb || c.State != Ringing:
+		case c.Pending() && c.To == user:
+			cs.Tasks.Go(func() { cs.checkCallee(cs.ctx, c) })
+		case c.RingsFor() == user:
 			cs.Tasks.Go(func() {
 				if _, _, err := cs.transition(cs.ctx, c, Missed); err != nil {
 					cs.Log.Debug("failed to stop a call from ringing", "err", err) // it will time out

@@ -52,7 +52,7 @@ type Call struct {
 	AnsweredAt int64
 	// Backend means that an API key has started the call; see [Call.Pending].
 	Backend bool
-	// Offline means that the user for whom it rings had no connection, and is rung by the backend.
+	// Offline means that the user for whom it rings has been without a connection, and is rung by the backend.
 	Offline bool
 	// EndedBy is the user or API key that has finished the call, if one has. It is not stored.
 	EndedBy string
@@ -64,6 +64,14 @@ func (c Call) ownerFor(user string) string {
 		return c.PlacedBy
 	}
 	return c.AnsweredBy
+}
+
+// ringsAnew reports whether c places a stored ringing call, or is the first to mark it as Offline.
+func (c Call) ringsAnew(stored Call) bool {
+	if c.PlacedBy != stored.PlacedBy {
+		return stored.PlacedBy == ""
+	}
+	return c.Offline && !stored.Offline
 }
 
 // Duration returns the time since the call was accepted, or 0 if that is unknown.
@@ -93,8 +101,8 @@ type Store interface {
 	Create(ctx context.Context, c Call) error
 	// Transition changes a call's state if it is still in c's state (compare-and-set). It returns the current call and
 	// whether it changed. Of concurrent transitions from one state, on any nodes, exactly one succeeds. A transition to
-	// Ringing places a pending call, and succeeds only while that is pending. Placing and accepting store c, and fail with
-	// ErrBusy if either party is in another accepted call. An unknown call yields ErrNoCall.
+	// Ringing places a pending call or marks a call as Offline, and succeeds only if that is new. It and accepting store c,
+	// and fail with ErrBusy if either party is in another accepted call. An unknown call yields ErrNoCall.
 	Transition(ctx context.Context, c Call, to State) (current Call, changed bool, err error)
 	// Renew extends an accepted call by Limits.Lease while one party is connected, restoring it if the store has lost
 	// it. It returns the current call, which may have finished.

@@ -47,6 +47,7 @@ func (cs *Calls) handleDue(known knownCall) {
 		cs.watchParties(c)
 	case time.Now().Before(known.ringsUntil):
 		cs.watchCaller(c)
+		cs.watchRung(c)
 	default:
 		cs.miss(c)
 	}
@@ -58,6 +59,34 @@ func (cs *Calls) watchCaller(c Call) {
 	cs.Tasks.Go(func() {
 		if cs.table.trackAbsence(c.ID, cs.isExpected(cs.ctx, c.From), time.Now()) >= cs.Grace {
 			cs.cancel(c)
+		}
+	})
+}
+
+// watchRung has the backend ring a user who has lost their last connection, or its node, while a call rings for them.
+// The store lets this happen once. The timeout stays, because clients already have it.
+func (cs *Calls) watchRung(c Call) {
+	user := c.RingsFor()
+	if c.Offline || cs.BackendRings == nil || !cs.sharesCalls() || len(cs.Hub.Of(user)) > 0 {
+		return
+	}
+	cs.Tasks.Go(func() {
+		store := cs.table.storeOf(c.ID)
+		if stored, err := store.Get(cs.ctx, c.ID); err != nil || stored.Offline {
+			return
+		}
+		if _, connected := cs.findUser(cs.ctx, reachRequest{User: user}, reachResponse.isConnected); connected {
+			return
+		}
+		if _, c.Offline = cs.BackendRings(cs.ctx, user); !c.Offline {
+			return
+		}
+		if _, changed, _ := store.Transition(
+			cs.ctx,
+			c,
+			Ringing,
+		); changed { // after an error, the next timer tries again
+			cs.WentOffline(c)
 		}
 	})
 }
