@@ -58,6 +58,19 @@ describe("RpcConnection", () => {
     await expect(open().request("ping", {})).rejects.toMatchObject({ code: -32601, reason: "protocol" });
   });
 
+  it("sends a frame of 65,536 bytes, and refuses a larger one without sending it", async () => {
+    server.answers["chat"] = () => ({ result: "sent" });
+    const rpc = open();
+    const spare = 65_536 - JSON.stringify({ jsonrpc: "2.0", id: 1, method: "chat", params: { text: "" } }).length;
+    for (const text of ["x".repeat(spare + 1), "语".repeat(22_000)]) {
+      rpc.notify("chat", { text: text.repeat(2) });
+      const refusal = { code: 413, reason: "too_large", isConnectionLoss: false };
+      await expect(rpc.request("chat", { text })).rejects.toMatchObject(refusal);
+    }
+    await expect(rpc.request("chat", { text: "x".repeat(spare) })).resolves.toBe("sent");
+    expect([server.connection.requests.length, closed]).toEqual([1, []]);
+  });
+
   it("times out without a response", async () => {
     server.answers["ping"] = () => "pending";
     const answer = open().request("ping", {}, 1_000);

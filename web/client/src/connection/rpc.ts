@@ -38,6 +38,8 @@ export interface RpcHandlers {
 }
 
 const REQUEST_TIMEOUT = 10_000;
+/** In bytes. The server closes the connection after a larger frame (docs/protocol/limits.md). */
+const MAX_FRAME = 65_536;
 /** How long `discard` lets a handshake continue. It holds up other WebSockets to the host (RFC 6455, section 4.1). */
 const DISCARD_TIMEOUT = 2_000;
 /** `WebSocket.OPEN` */
@@ -83,26 +85,29 @@ export class RpcConnection {
 
   /**
    * Rejects with the server's error, with `timeout` after `timeout` milliseconds, or with `disconnected` if the
-   * connection closes first.
+   * connection closes first. A request that exceeds the frame limit is not sent, and rejects with `too_large`.
    */
   request<M extends Method>(method: M, params: Params<M>, timeout = REQUEST_TIMEOUT): Promise<Result<M>> {
     return new Promise((resolve, reject) => {
       if (this.#closed) return reject(lost(method, this.#closed));
-      const refusal = keyRefusal(method, params);
+      const id = this.#lastId + 1;
+      const text = JSON.stringify({ jsonrpc: "2.0", id, method, params });
+      const refusal = keyRefusal(method, params) ?? sizeRefusal(method, text);
       if (refusal) return reject(refusal);
-      const id = ++this.#lastId;
+      this.#lastId = id;
       const timer = setTimeout(() => {
         this.#pending.delete(id);
         reject(new HubbubError(0, "timeout", `${method} timed out after ${timeout} ms`));
       }, timeout);
       this.#pending.set(id, { method, resolve, reject, timer });
-      this.#send({ jsonrpc: "2.0", id, method, params });
+      this.#send(text);
     });
   }
 
-  /** Sends a notification, which has no response. One that holds a room key is dropped. */
+  /** Sends a notification, which has no response. One that holds a room key or is too large is dropped. */
   notify<M extends Method>(method: M, params: Params<M>): void {
-    if (!this.#closed && !keyRefusal(method, params)) this.#send({ jsonrpc: "2.0", method, params });
+    const text = JSON.stringify({ jsonrpc: "2.0", method, params });
+    if (!this.#closed && !keyRefusal(method, params) && !sizeRefusal(method, text)) this.#send(text);
   }
 
   /**
@@ -130,8 +135,7 @@ export class RpcConnection {
     this.#socket.onopen = close;
   }
 
-  #send(frame: object): void {
-    const text = JSON.stringify(frame);
+  #send(text: string): void {
     if (!this.#opened) this.#unsent.push(text);
     // Sending on a closing socket logs a console error. Its close event follows shortly.
     else if (this.#socket.readyState === OPEN) this.#socket.send(text);
@@ -172,6 +176,13 @@ export class RpcConnection {
     this.#pending.clear();
     this.#handlers.closed(how);
   }
+}
+
+function sizeRefusal(method: string, frame: string): HubbubError | undefined {
+  const bytes = new TextEncoder().encode(frame).length;
+  if (bytes <= MAX_FRAME) return undefined;
+  const message = `${method} request has ${bytes} bytes, must be at most ${MAX_FRAME}`;
+  return new HubbubError(413, "too_large", message, { reason: "too_large" });
 }
 
 function fromWire(error: WireError): HubbubError {
