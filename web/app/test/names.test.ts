@@ -2,8 +2,12 @@ import type { PublicProfile } from "@hubbub/client";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { describeParticipants } from "../src/lobby/participants";
+import type { Connection } from "../src/state/app/connection.svelte";
 import { Names } from "../src/state/app/names.svelte";
+import { People } from "../src/state/app/people.svelte";
 import { nameKey } from "../src/text/name-key";
+import { fakePage } from "./fakes";
 
 const profiles: Record<string, PublicProfile> = {
   "u-cy": { id: "u-cy", name: "Cy", account: true, login: "cy" },
@@ -20,6 +24,18 @@ test("guests, bots, phone callers and streams are marked, and a guest who signed
   const names = namesFor("u-ada");
   const ids = ["guest-1", "u-bot", "phone:1", "stream:1", "guest-signed-up", "u-cy", "token-user"];
   expect(ids.map((id) => names.mark(id) ?? "-").join(" ")).toBe("guest bot phone stream - - -");
+});
+
+test("bot accounts and bot: IDs are bots, and the IDs need no profile", () => {
+  const names = namesFor("guest-me");
+  expect(["u-bot", "bot:17", "u-cy", "bottle", "phone:1"].filter((id) => names.isBot(id))).toEqual(["u-bot", "bot:17"]);
+});
+
+test("the pre-join page marks a bot: ID before the visitor has connected", () => {
+  const people = new People({} as Connection);
+  const door = { room: "tea", participants: 1, people: [{ id: "bot:17", name: "Helper" }] };
+  const text = describeParticipants(door, fakePage().language, (user) => people.label(user));
+  expect(text).toBe("Helper (bot) is in voice.");
 });
 
 test("among guests alone nobody is marked as one, until a member appears", () => {

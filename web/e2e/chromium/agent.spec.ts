@@ -41,6 +41,9 @@ test("a voice agent is marked as listening, hears a browser and is heard by it",
   await program.page.evaluate(echo, { token, room: "tea" });
   await expect(ada.get("agent-mark").first()).toHaveAttribute("data-text", "listening bot");
   await expectToHear(ada, [ada.tone]);
+  await ada.openMenu({ name: "Echo" });
+  await expect(ada.get("person-whisper")).toBeVisible();
+  await expect(ada.get("person-aside")).toHaveCount(0);
 });
 
 test("a voice agent answers a call", async ({ person, server }) => {

@@ -41,9 +41,10 @@
     return undefined;
   });
 
-  /** Whether the user can voice whisper to them, in any room. */
+  const isAgent = $derived(roster?.people.some(({ user, agent }) => agent && user === person.id));
+  /** Whether the user can voice whisper to them, in any room. A voice agent hears no whispers. */
   const mayWhisper = $derived(
-    place && permissions?.mayWhisper && !roomInfo?.inCall && !roster?.listener && !roster?.self.serverMuted,
+    place && !isAgent && permissions?.mayWhisper && !roomInfo?.inCall && !roster?.listener && !roster?.self.serverMuted,
   );
 
   function call(media: CallMedia) {
@@ -98,7 +99,7 @@
       >
         <Icon name="phone" size={20} />
       </button>
-      {#if !known?.bot}
+      {#if !people.names.isBot(person.id)}
         <button
           type="button"
           class="button round"

@@ -73,7 +73,7 @@
           <Icon name="phone" />
         </button>
       {/if}
-      {#if single && !people.of(single.id)?.bot}
+      {#if single && !people.names.isBot(single.id)}
         <button
           type="button"
           class="icon-button"

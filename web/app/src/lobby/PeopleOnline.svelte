@@ -114,17 +114,19 @@
                 <Icon name="phone" size={18} />
                 {language.t.call.call}
               </button>
-              <button
-                type="button"
-                class="button pictures"
-                data-testid="online-call-video"
-                title={language.t.call.video}
-                aria-label={language.t.call.videoName(known.label(person))}
-                disabled={calls.busy}
-                onclick={() => calls.place({ id: person.id, name: person.name }, "video")}
-              >
-                <Icon name="video" size={20} />
-              </button>
+              {#if !known.names.isBot(person.id)}
+                <button
+                  type="button"
+                  class="button pictures"
+                  data-testid="online-call-video"
+                  title={language.t.call.video}
+                  aria-label={language.t.call.videoName(known.label(person))}
+                  disabled={calls.busy}
+                  onclick={() => calls.place({ id: person.id, name: person.name }, "video")}
+                >
+                  <Icon name="video" size={20} />
+                </button>
+              {/if}
             </li>
           {/each}
         </ul>

@@ -248,7 +248,7 @@
       {#if reachable}
         {#if permissions.mayWhisper}
           <MenuItem icon="whisper" colour="dusk" testid="person-whisper" onclick={whisper}>{t.whisper}</MenuItem>
-          {#if !roster.listener && !roster.self.serverMuted}
+          {#if !person.agent && !roster.listener && !roster.self.serverMuted}
             <MenuItem icon="ear" colour="dusk" testid="person-aside" onclick={toggleVoiceWhisper}>
               {whispers.isFor(person.user) ? language.t.aside.stop : language.t.aside.choose}
             </MenuItem>
@@ -259,7 +259,7 @@
         {#if reachable && permissions.mayCall}
           <div class="pair">
             <MenuItem icon="phone" testid="person-call" onclick={() => call("audio")}>{language.t.call.call}</MenuItem>
-            {#if !people.of(person.user)?.bot}
+            {#if !people.names.isBot(person.user)}
               <MenuItem icon="video" testid="person-call-video" onclick={() => call("video")}>
                 {language.t.call.video}
               </MenuItem>

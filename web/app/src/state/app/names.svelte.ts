@@ -36,6 +36,11 @@ export class Names {
     return kind !== "guest" || this.#metMember || kindOfUser(this.#ownId() ?? id) !== "guest" ? kind : undefined;
   }
 
+  /** Whether it is a bot account or a `bot:` ID. */
+  isBot(id: string): boolean {
+    return this.mark(id) === "bot";
+  }
+
   /** Like `mark`, for a person who may be a participant. */
   markOf(person: Named): UserMark | undefined {
     return "agent" in person && person.agent ? "agent" : this.mark(userIdOf(person));
