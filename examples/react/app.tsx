@@ -1,4 +1,4 @@
-import type { Participant } from "@hubbub/client";
+import type { Call, Participant } from "@hubbub/client";
 import { HubbubProvider, HubbubRoom, useCalls, useClient, useConnection, useIsSpeaking } from "@hubbub/client/react";
 import { useCamera, useMicrophone, useParticipants, useRoom, useRoomValue } from "@hubbub/client/react";
 import { useVideo, useWhispers } from "@hubbub/client/react";
@@ -74,15 +74,17 @@ function People() {
   );
 }
 
-function Person({ participant: { id, name, muted, camera } }: { participant: Participant }) {
+function Person({ participant: { id, name, muted, camera, agent } }: { participant: Participant }) {
   const [isSpeaking, video] = [useIsSpeaking(id), useVideo(id)];
   return (
     <li>
-      {name} {muted ? "(muted)" : isSpeaking && "(speaking)"}
+      {name} {agent && "(listening bot)"} {muted ? "(muted)" : isSpeaking && "(speaking)"}
       {camera && <video ref={video.ref} width={160} />}
     </li>
   );
 }
+
+const botNote = ({ toBot, fromBot }: Call) => (toBot || fromBot) && " (not encrypted)";
 
 function Calls({ other }: { other: string }) {
   const { incoming, active, ended, call, answer, decline, hangup, error } = useCalls();
@@ -92,11 +94,11 @@ function Calls({ other }: { other: string }) {
       <button onClick={active ? hangup : () => call(other)}>{active ? "Hang up" : "Call"}</button>
       {incoming.map((ringing) => (
         <p key={ringing.id}>
-          {ringing.from.name} is calling. <button onClick={() => answer(ringing)}>Answer</button>
+          {ringing.from.name} is calling{botNote(ringing)}. <button onClick={() => answer(ringing)}>Answer</button>
           <button onClick={() => decline(ringing)}>Decline</button>
         </p>
       ))}
-      {active?.state === "ringing" && <p>Ringing…</p>}
+      {active?.state === "ringing" && <p>Ringing{botNote(active)}…</p>}
       {active?.state === "accepted" && <p>{isEncrypted ? "End-to-end encrypted" : "Not encrypted"}</p>}
       {active?.state === "accepted" && <People />}
       {ended && <p>Call {ended.state}</p>}
