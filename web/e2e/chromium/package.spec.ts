@@ -100,7 +100,8 @@ test.describe("the React example", () => {
     const cwd = join(scratch, "example");
     await cp(join(web, "../examples/react"), cwd, {
       recursive: true,
-      filter: (path) => basename(path) !== "node_modules",
+      // Without the configuration, calls depend on the inlined worker.
+      filter: (path) => !["node_modules", "vite.config.js"].includes(basename(path)),
     });
     await run("npm", ["install", "--no-save", "--no-audit", "--no-fund", "--prefer-offline", tarball], { cwd });
     await run("npm", ["run", "build"], { cwd });
