@@ -220,11 +220,12 @@ func newSignIn(b *base, core accountCore, users userArea, rooms roomArea, signal
 		Invited: func(ctx context.Context, who identity.User, names []string) error {
 			return rooms.catalog.Invite(ctx, who, names, "")
 		},
-		IsReplaced: rooms.catalog.IsReplaced,
-		Created:    core.report.Created,
-		Changed:    core.report.Changed,
-		Refused:    b.metrics.refusedSignIns,
-		Log:        b.log,
+		ExcludesModerators: rooms.catalog.ExcludesModerators,
+		IsReplaced:         rooms.catalog.IsReplaced,
+		Created:            core.report.Created,
+		Changed:            core.report.Changed,
+		Refused:            b.metrics.refusedSignIns,
+		Log:                b.log,
 	})
 }
 

@@ -39,6 +39,7 @@ func addRoomAccess(b *base, users userArea, rooms roomArea) {
 		Hub:          b.hub,
 		Account:      b.sources.accountOf,
 		StaffAndBots: accountdb.New(b.cfg.Storage).StaffAndBots,
+		Waiting:      accountdb.New(b.cfg.Storage).WaitingUsers,
 		Roster:       rooms.live.Roster,
 	}).Module())
 }

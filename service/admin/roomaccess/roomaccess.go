@@ -60,6 +60,8 @@ type Config struct {
 	Hub     *online.Hub
 	// Account returns the state of an account. It must not block.
 	Account func(user string) (_ access.Account, known bool)
+	// Waiting returns the user IDs of the accounts that wait for approval.
+	Waiting func(ctx context.Context) ([]string, error)
 	// StaffAndBots returns the user IDs of the owners, moderators and bots.
 	StaffAndBots func(ctx context.Context) ([]string, error)
 	// Roster lists who is in a room. It may wait for the room's owner node.

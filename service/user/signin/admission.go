@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/netip"
+	"slices"
 	"time"
 
 	"hubbub/api/access"
@@ -40,6 +41,7 @@ type Applicant struct {
 type Admission struct {
 	state accountdb.State
 	link  string
+	rooms []string // those of the link that still admit its users
 }
 
 // Admit is the one check for every way in which users get themselves an account. It applies the sign-up policy, the
@@ -47,11 +49,12 @@ type Admission struct {
 func (s *Service) Admit(ctx context.Context, r *accounthttp.Request, who Applicant) (Admission, error) {
 	settings := s.cfg.Accounts.Settings()
 	var limit *quota.NetworkLimiter
+	var rooms []string
 	held := who.Held || settings.Newcomers.PausedAfter != 0 || s.mayEvade(quota.Network(r.Address), settings.Newcomers)
 	switch {
 	case who.Link != "":
 		l, err := s.findLink(ctx, who.Link)
-		switch {
+		switch rooms = l.Rooms; {
 		case err != nil:
 			return Admission{}, err
 		case l.Kind == accountdb.ResetLink:
@@ -79,9 +82,9 @@ func (s *Service) Admit(ctx context.Context, r *accounthttp.Request, who Applica
 		}
 	}
 	if held {
-		return Admission{accountdb.Waiting, who.Link}, nil
+		return Admission{accountdb.Waiting, who.Link, rooms}, nil
 	}
-	return Admission{accountdb.Active, who.Link}, nil
+	return Admission{accountdb.Active, who.Link, rooms}, nil
 }
 
 // mayEvade reports whether a new account from a network could belong to a user who is under moderation.
@@ -117,6 +120,7 @@ func (s *Service) Create(
 	s.cfg.NoteAddress(identity.User{ID: a.User, Name: a.Name}, quota.Network(r.Address))
 	s.cfg.Created(a)
 	s.cfg.Log.Info("account created", "login", a.Login, "user", a.User, "role", a.Role, "state", a.State)
+	rooms = slices.DeleteFunc(rooms, func(name string) bool { return !slices.Contains(admission.rooms, name) })
 	if len(rooms) > 0 && s.cfg.Invited != nil {
 		if err := s.cfg.Invited(ctx, identity.User{ID: a.User, Name: a.Name}, rooms); err != nil {
 			s.cfg.Log.Warn("failed to add a new account to its invitation's rooms", "user", a.User, "rooms", rooms,

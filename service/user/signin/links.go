@@ -16,7 +16,8 @@ import (
 	"hubbub/service/user/accounts/accounthttp"
 )
 
-// findLink returns a valid link whose creator could create it again.
+// findLink returns a valid link whose creator could create it again. It leaves out the rooms that have shut its creator
+// out as a moderator, or any host could end a public invite.
 func (s *Service) findLink(ctx context.Context, secret string) (accountdb.Link, error) {
 	l, err := s.store.Link(ctx, secret, time.Now())
 	if l.Issuer = s.cfg.Grants.IssuerOf(grantOf(l, "")); err != nil || l.Issuer.User == "" {
@@ -26,6 +27,9 @@ func (s *Service) findLink(ctx context.Context, secret string) (accountdb.Link, 
 		return l, err
 	}
 	err = s.cfg.Grants.Check(grantOf(l, ""), l.Kind.Action())
+	l.Rooms = slices.DeleteFunc(l.Rooms, func(name string) bool {
+		return s.cfg.ExcludesModerators(name) && s.cfg.Grants.Check(grantOf(l, name), policy.AssignRoles) != nil
+	})
 	for _, name := range l.Rooms {
 		err = cmp.Or(err, s.cfg.Grants.Check(grantOf(l, name), policy.AssignRoles))
 		if s.cfg.IsReplaced(name, l.Issuer.User, l.CreatedAt) {

@@ -56,6 +56,8 @@ type Config struct {
 	PasswordCost password.Cost
 	// Guest returns the guest that owns a resume token, or false if it is not a guest's. It may block until ctx ends.
 	Guest func(ctx context.Context, resume string) (identity.User, bool)
+	// ExcludesModerators reports whether a room keeps server moderators out. It must not block.
+	ExcludesModerators func(room string) bool
 	// IsReplaced reports whether another user has created a room of this name since a time. It must not block.
 	IsReplaced func(room, user string, since time.Time) bool
 	// Invited, if not nil, is called for an account created through an invitation to rooms.

@@ -44,6 +44,12 @@ func (r *Rooms) Level(setting policy.Setting, name string) policy.Level {
 	return policy.HostsOnly
 }
 
+// ExcludesModerators reports whether server moderators have no rank in a room. It does not block.
+func (r *Rooms) ExcludesModerators(name string) bool {
+	e := r.current.Load().byName[name]
+	return e != nil && e.ExcludeModerators && e.Enter == EnterInvited
+}
+
 // Standing returns what a user is in a room by their token and its stored rules. It does not block.
 func (r *Rooms) Standing(name string, v Viewer) access.Standing {
 	e := r.current.Load().byName[name]
@@ -61,7 +67,7 @@ func (r *Rooms) Standing(name string, v Viewer) access.Standing {
 		return standing
 	}
 	standing.Excluded = e.excludes(v.Identity) || e.isOrphan(v.Identity)
-	standing.ExcludesModerators = e.ExcludeModerators && e.Enter == EnterInvited
+	standing.ExcludesModerators = r.ExcludesModerators(name)
 	standing.Capped = r.isSuspended(e, v.User.ID)
 	if e.bans(v.Identity, v.Network) {
 		standing.BannedBy = e.people[v.User.ID].Rank

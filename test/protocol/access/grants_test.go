@@ -438,3 +438,30 @@ func TestInvitationsAreBoundedExceptForBackends(t *testing.T) {
 		d.invite(d.host)
 	})
 }
+
+func TestWaitingAccountIsListedWithItsRole(t *testing.T) {
+	testDen(t, func(t *testing.T, d *den) {
+		link := d.boss.must("make_link", object{"kind": "invite", "rooms": []string{tea}}).field("secret")
+		d.boss.must("pause_newcomers", object{"paused": true})
+		in, err := d.at.HTTPClient("").SignUp(t.Context(),
+			client.NewAccount{Login: "wes", Password: password, Name: "wes", Link: link})
+		require.NoError(t, err)
+		wes := &user{id: in.Account.ID}
+		require.True(t, d.host.accessPage().reader(wes).Waiting)
+		d.host.must("set_room_role", object{"room": tea, "user": wes.id, "role": nil})
+		require.Empty(t, d.host.accessPage().reader(wes).Reason)
+	})
+}
+
+func TestExcludingModeratorsTakesOnlyThatRoomOutOfTheirInvite(t *testing.T) {
+	testDen(t, func(t *testing.T, d *den) {
+		mod := newAccount(t, d.at, "mod", "")
+		d.boss.must("change_person", object{"user": mod.id, "role": "moderator"})
+		mod.must("make_room", object{"name": "garden", "enter": "invited"})
+		link := mod.must("make_link", object{"kind": "invite", "rooms": []string{tea, "garden"}}).field("secret")
+		d.host.must("change_room", object{"room": tea, "excludeModerators": true})
+		newcomer := newAccount(t, d.at, "new", link)
+		require.False(t, d.reads(newcomer))
+		newcomer.must("join", object{"room": "garden"})
+	})
+}

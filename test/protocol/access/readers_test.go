@@ -25,7 +25,7 @@ type accessPage struct {
 type reader struct {
 	User                                 struct{ ID, Name string }
 	Reason, Role, Rank, Group, By, Grant string
-	Bot                                  bool
+	Bot, Waiting                         bool
 }
 
 type grant struct {

@@ -3,7 +3,7 @@
   import { accessWords } from "../i18n/access-words";
   import { FormRequest } from "../state/app/form-request.svelte";
   import { useConnection, useHome, useNavigation, useOptionalRoomPart, usePage } from "../state/context";
-  import { currentDialogCloser, openPeople, openRoomSettings } from "../state/app/global-dialogs.svelte";
+  import { currentDialogCloser, openRoomSettings, openServerSettings } from "../state/app/global-dialogs.svelte";
   import { copy } from "../ui/copy";
   import Icon from "../ui/Icon.svelte";
   import Popover from "../ui/Popover.svelte";
@@ -75,7 +75,9 @@
         link = await making;
         const replaced = unshared && home.mayManage(room) ? earlier?.grant : undefined;
         shared = !document.hasFocus();
-        if (replaced) await client.lastingRooms.revoke(room, { grants: [replaced] });
+        const isUnused = async () =>
+          (await client.lastingRooms.access(room)).grants.some((grant) => grant.id === replaced && grant.uses === 0);
+        if (replaced && (await isUnused())) await client.lastingRooms.revoke(room, { grants: [replaced] });
         else earlierWorks = earlier !== undefined;
       },
       { conflict: accessText.tooMany },
@@ -148,7 +150,12 @@
     {/if}
     <FormError text={attempt.problem} />
     {#if phone?.available && key === undefined && !lasting?.textOnly}<DialIn {phone} {room} link={link?.url} />{/if}
-    {#if home.isModerator}<button type="button" class="button quiet" data-testid="invite-accounts" onclick={openPeople}>
+    {#if home.isModerator}<button
+        type="button"
+        class="button quiet"
+        data-testid="invite-accounts"
+        onclick={() => openServerSettings("invitations")}
+      >
         {t.inviteForAccount}
       </button>{/if}
   </div>

@@ -2067,6 +2067,8 @@ export interface RoomReader {
   readonly role?: "host" | "speaker" | "listener";
   readonly rank?: "moderator" | "owner";
   readonly bot?: true;
+  /** The account waits for approval, and has this access afterwards. */
+  readonly waiting?: true;
   /** The name of the group that gives the role. */
   readonly group?: string;
   /** The user who gave the role. */

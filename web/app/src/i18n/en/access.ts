@@ -45,6 +45,7 @@ export const access = {
     present: "In the room now",
     bot: "Bots can enter rooms that aren’t private",
   },
+  waiting: "Waiting for approval",
   ranks: { moderator: "Server moderator", owner: "Server owner" },
   group: (name: string) => `In the group ${name}`,
   came: (kind: string, by: string) => `${kind} by ${by}`,
@@ -56,9 +57,11 @@ export const access = {
   all: "Select all",
   narrowTitle: (room: string) => `Limit who can join ${room}?`,
   narrowText: "Earlier invites and links stop working, except those that you keep. A dial-in PIN is replaced.",
-  excludeText: "Server moderators lose their rank in this room. Those who were added to it, or are in voice, stay.",
+  excludeText:
+    "Server moderators lose their rank in this room. Those who were added to it, or are in voice, stay. Links, stream keys and PINs that moderators created for it stop working.",
   stay: "People who keep access",
-  stayHint: "Untick anyone you want to remove. Those who are only in voice can listen until they leave.",
+  stayHint:
+    "Untick anyone you want to remove. Their links stop working, even those that you keep. Those who are only in voice hear it and see new messages until they leave.",
   stayPartial: "There are more, listed under Access.",
   disconnect: (name: string) => ({
     title: `Remove ${name} from voice?`,

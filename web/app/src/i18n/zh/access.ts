@@ -43,6 +43,7 @@ export const access: typeof en = {
     present: "正在房间内",
     bot: "机器人可以进入非私密房间",
   },
+  waiting: "等待审批",
   ranks: { moderator: "服务器管理员", owner: "服务器所有者" },
   group: (name) => `属于群组 ${name}`,
   came: (kind, by) => `${by} 的${kind}`,
@@ -54,9 +55,10 @@ export const access: typeof en = {
   all: "全选",
   narrowTitle: (room) => `限制 ${room} 的加入范围？`,
   narrowText: "除您保留的以外，此前的邀请和链接都将失效。拨入 PIN 码会被更换。",
-  excludeText: "服务器管理员在此房间将不再拥有管理权限。已被添加或正在语音中的管理员会留下。",
+  excludeText:
+    "服务器管理员在此房间将不再拥有管理权限。已被添加或正在语音中的管理员会留下。管理员为此房间创建的链接、推流密钥和 PIN 将失效。",
   stay: "仍可访问的人",
-  stayHint: "取消勾选即可移除。仅在语音中的人离开前仍可收听。",
+  stayHint: "取消勾选即可移除。他们创建的链接将失效，即使您选择了保留。仅在语音中的人离开前仍可收听并看到新消息。",
   stayPartial: "其余人员请在“访问”中查看。",
   disconnect: (name) => ({
     title: `将 ${name} 移出语音？`,
