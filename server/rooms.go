@@ -130,6 +130,7 @@ func addLobby(
 		Preview:          rooms.live.Preview,
 		JoinRequest:      sessions.JoinRequest,
 		WaitingBroadcast: media.broadcasts.Waiting,
+		IsBot:            users.access.IsBot,
 		Hues:             accounts.hues,
 		ServeVisitors:    endpoint.Auth().ServeVisitors,
 	})

@@ -50,6 +50,8 @@ type Config struct {
 	JoinRequest func(name string, who identity.Identity, network netip.Prefix) room.JoinRequest
 	// WaitingBroadcast returns the broadcast state of an empty room.
 	WaitingBroadcast func(name string) room.BroadcastStatus
+	// IsBot reports whether a user is a bot. It must not block.
+	IsBot func(user string) bool
 	// Hues returns users' profile colors. It waits only briefly for the database, and is nil without one.
 	Hues func(ctx context.Context, users []string) map[string]*int
 	// ServeVisitors authenticates and rate limits the requests of a handler, and encodes its results.

@@ -56,16 +56,16 @@ type lobbyResult struct {
 // occupied lists the occupied persistent rooms that the caller may join.
 func (s *Service) occupied(ctx context.Context, who caller.Viewer, _ *http.Request) (any, error) {
 	views := s.cfg.Catalog.Occupied(ctx, who.Identity, who.Network)
-	s.addHues(ctx, views...)
+	s.addProfiles(ctx, views...)
 	return lobbyResult{views}, nil
 }
 
-// addHues sets the participants' profile colors, which a visitor cannot look up before connecting.
-func (s *Service) addHues(ctx context.Context, views ...roomcatalog.View) {
+// addProfiles sets the participants' colors and bot marks, which a visitor cannot look up before connecting.
+func (s *Service) addProfiles(ctx context.Context, views ...roomcatalog.View) {
 	var users []string
 	for _, view := range views {
-		for _, person := range view.People {
-			users = append(users, person.ID)
+		for i, person := range view.People {
+			users, view.People[i].Bot = append(users, person.ID), s.cfg.IsBot(person.ID)
 		}
 	}
 	if s.cfg.Hues == nil || len(users) == 0 {
@@ -92,7 +92,7 @@ func (s *Service) preJoinView(ctx context.Context, who caller.Viewer, name strin
 		inside.Broadcast = s.cfg.WaitingBroadcast(name)
 	}
 	view.Broadcast = inside.Broadcast.OrNil()
-	s.addHues(ctx, view)
+	s.addProfiles(ctx, view)
 	return view, nil
 }
 

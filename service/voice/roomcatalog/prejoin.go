@@ -45,6 +45,8 @@ type ViewPerson struct {
 	Name string `json:"name"`
 	// The user's color, as an OKLCH hue from 0 to 359.
 	Hue *int `json:"hue,omitempty"`
+	// A bot account, or a voice agent.
+	Bot bool `json:"bot,omitempty"`
 }
 
 // ViewOf returns the pre-join info of a room with the given participants.

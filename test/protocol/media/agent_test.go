@@ -2,6 +2,7 @@ package media
 
 import (
 	"encoding/binary"
+	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -164,6 +165,11 @@ func TestAgentAnswersACall(t *testing.T) {
 	require.NoError(t, err)
 	made := s.Owner(t, link).MustMakeBot("Reception")
 	bot, ada := s.Agent(t, client.ConnectParams{Token: made.Token}, false), s.Agent(t, agentToken(t, "ada"), false)
+	bot.In(tea)
+	var door struct{ People []struct{ Bot bool } }
+	require.NoError(t, s.HTTPClient("").Do(t.Context(), http.MethodGet, "/v1/door?room=tea", "", nil, &door))
+	require.True(t, door.People[0].Bot, "visitors see it before they join")
+	bot.MustLeaveRoom()
 	call := ada.MustRing(made.Bot.ID, "audio")
 	require.True(t, call.FromBot && call.ToBot)
 	bot.MustAccept(call.ID)

@@ -31,9 +31,9 @@ test("bot accounts and bot: IDs are bots, and the IDs need no profile", () => {
   expect(["u-bot", "bot:17", "u-cy", "bottle", "phone:1"].filter((id) => names.isBot(id))).toEqual(["u-bot", "bot:17"]);
 });
 
-test("the pre-join page marks a bot: ID before the visitor has connected", () => {
+test("the pre-join page marks a bot before the visitor has connected", () => {
   const people = new People({} as Connection);
-  const door = { room: "tea", participants: 1, people: [{ id: "bot:17", name: "Helper" }] };
+  const door = { room: "tea", participants: 1, people: [{ id: "u-17", name: "Helper", bot: true }] };
   const text = describeParticipants(door, fakePage().language, (user) => people.label(user));
   expect(text).toBe("Helper (bot) is in voice.");
 });

@@ -693,6 +693,8 @@ export interface DoorPerson {
   readonly name: string;
   /** The user's color, as an OKLCH hue from 0 to 359. */
   readonly hue?: number;
+  /** A bot account, or a voice agent. */
+  readonly bot?: true;
 }
 
 export interface EchoResult {

@@ -43,7 +43,8 @@ export class Names {
 
   /** Like `mark`, for a person who may be a participant. */
   markOf(person: Named): UserMark | undefined {
-    return "agent" in person && person.agent ? "agent" : this.mark(userIdOf(person));
+    if ("agent" in person && person.agent) return "agent";
+    return "bot" in person && person.bot === true ? "bot" : this.mark(userIdOf(person));
   }
 
   /** Undefined unless another user has a similar name. */
