@@ -25,6 +25,6 @@ test.each<[Entry, Entry, string[]]>([
   [{ enter: "link" }, closed, ["member", "owner", "added moderator", "caller"]],
   [{ enter: "invited" }, closed, ["added moderator"]],
 ])("who stays from %j to %j", (from, to, expected) => {
-  const stay = staying(access, [user("caller"), user("member")], from, to);
+  const stay = staying(access, [user("caller"), user("member"), user("guest")], from, to);
   expect(stay.map((reader) => reader.user.id)).toEqual(expected);
 });

@@ -34,7 +34,8 @@ export function endingGrants({ grants }: RoomAccess, from: Entry, to: Entry): Ro
 
 /**
  * Who can still read or hear a room that becomes private; if it only begins to exclude moderators, which of those.
- * `inVoice` adds the participants, whom `room_access` omits while the room admits everybody.
+ * `inVoice` adds the participants, whom `room_access` omits while the room admits everybody. Guests who came by
+ * an invitation are left out, since they stay exactly if it is kept.
  */
 export function staying({ readers }: RoomAccess, inVoice: readonly User[], from: Entry, to: Entry): RoomReader[] {
   if (to.enter !== "invited") return [];
@@ -42,8 +43,8 @@ export function staying({ readers }: RoomAccess, inVoice: readonly User[], from:
     rank === "moderator" && excludes(to) ? reason === "role" : reason !== "link" && reason !== "bot",
   );
   for (const user of inVoice) {
-    const rank = readers.find((reader) => reader.user.id === user.id)?.rank;
-    if (!stay.some((reader) => reader.user.id === user.id))
+    const { rank, reason } = readers.find((reader) => reader.user.id === user.id) ?? {};
+    if (reason !== "link" && !stay.some((reader) => reader.user.id === user.id))
       stay.push({ user, reason: "present", ...(rank && { rank }) });
   }
   return narrows(from, to) ? stay : stay.filter(({ rank }) => rank === "moderator");

@@ -56,7 +56,8 @@ export const access = {
   keep: "Links to keep",
   all: "Select all",
   narrowTitle: (room: string) => `Limit who can join ${room}?`,
-  narrowText: "Earlier invites and links stop working, except those that you keep. A dial-in PIN is replaced.",
+  narrowText:
+    "Earlier invites and links stop working, except those that you keep. Guests who came by an invite stay only if you keep it, even those in voice. A dial-in PIN is replaced.",
   excludeText:
     "Server moderators lose their rank in this room. Those who were added to it, or are in voice, stay. Links, stream keys and PINs that moderators created for it stop working.",
   stay: "People who keep access",
