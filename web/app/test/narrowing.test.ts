@@ -1,6 +1,6 @@
-import type { RoomAccess, RoomReader } from "@hubbub/client";
+import type { Account, RoomAccess, RoomReader } from "@hubbub/client";
 import { expect, test } from "vitest";
-import { staying, type Entry } from "../src/room-settings/narrowing";
+import { locksOut, staying, type Entry } from "../src/room-settings/narrowing";
 
 const user = (id: string) => ({ id, name: id });
 const readers: RoomReader[] = [
@@ -27,4 +27,15 @@ test.each<[Entry, Entry, string[]]>([
 ])("who stays from %j to %j", (from, to, expected) => {
   const stay = staying(access, [user("caller"), user("member"), user("guest")], from, to);
   expect(stay.map((reader) => reader.user.id)).toEqual(expected);
+});
+
+test.each<[string, NonNullable<Account["role"]>, Entry, boolean]>([
+  ["moderator", "moderator", closed, true],
+  ["group's moderator", "moderator", closed, true],
+  ["moderator on a later page", "moderator", closed, true],
+  ["added moderator", "moderator", closed, false],
+  ["owner", "owner", closed, false],
+  ["moderator", "moderator", { enter: "invited" }, false],
+])("whether the %s (%s) is locked out by %j", (id, role, to, expected) => {
+  expect(locksOut(access, { ...user(id), role } as Account, {}, to)).toBe(expected);
 });

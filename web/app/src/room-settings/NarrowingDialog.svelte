@@ -14,11 +14,13 @@
     stay: readonly RoomReader[];
     /** The room has more readers or participants than are known here. */
     partial: boolean;
+    /** The change keeps the user out too. */
+    losesAccess: boolean;
     /** Gets no choice if the user cancels. */
     onanswer: (choice?: Choice) => void;
   }
   /** Says which links end and who stays when a room admits fewer people, and lets the host change both. */
-  let { room, to, ending, stay, partial, onanswer }: Props = $props();
+  let { room, to, ending, stay, partial, losesAccess, onanswer }: Props = $props();
   const { language, titles } = usePage();
   const home = useHome();
   const people = usePeople();
@@ -41,6 +43,7 @@
   onyes={() => onanswer({ kept, removed })}
   onclose={() => onanswer()}
 >
+  {#if losesAccess}<strong role="alert" data-testid="locks-out">{t.locksOut}</strong>{/if}
   <GrantChoices grants={ending} room={room.name} bind:chosen={kept} />
   {#if stay.length > 0}
     <fieldset>

@@ -1,6 +1,7 @@
 <script lang="ts">
   import type { LastingRoom, Role, RoomGroup, UserGroup } from "@hubbub/client";
   import { onMount } from "svelte";
+  import { accessWords } from "../i18n/access-words";
   import { FormRequest } from "../state/app/form-request.svelte";
   import { useConnection, usePage } from "../state/context";
   import { useConfirm } from "../state/use-confirm";
@@ -25,10 +26,20 @@
   }
   onMount(() => attempt.run(read));
 
+  /** Asks before a role change that revokes access or ends links. */
+  async function confirmChange(group: UserGroup, role: Role | null): Promise<boolean> {
+    const losesAccess = role === null && room.enter === "invited";
+    if (!losesAccess && roleOf(group) !== "host") return true;
+    const { demote, groupIssued } = accessWords(language.locale);
+    const question = losesAccess
+      ? { title: t.revokeTitle(group.name), text: t.revokeText, yes: t.revoke }
+      : demote(group.name, role ? words.roles[role] : t.noRole);
+    return confirm({ ...question, text: `${question.text} ${groupIssued}` });
+  }
+
   async function change(group: UserGroup, select: HTMLSelectElement) {
     const role = select.value === "none" ? null : (select.value as Role);
-    const losesAccess = role === null && room.enter === "invited";
-    if (!losesAccess || (await confirm({ title: t.revokeTitle(group.name), text: t.revokeText, yes: t.revoke }))) {
+    if (await confirmChange(group, role)) {
       await attempt.run(() => connection.client!.groups.setRole(room.name, group.id, role).then(read));
     }
     select.value = roleOf(group);

@@ -12,7 +12,16 @@
   import FormError from "../ui/FormError.svelte";
   import { Edits, guardUnsaved } from "../state/unsaved.svelte";
   import SaveBar from "../ui/SaveBar.svelte";
-  import { endingGrants, excludes, narrows, removeReaders, staying, type Choice, type Entry } from "./narrowing";
+  import {
+    endingGrants,
+    excludes,
+    locksOut,
+    narrows,
+    removeReaders,
+    staying,
+    type Choice,
+    type Entry,
+  } from "./narrowing";
   import NarrowingDialog from "./NarrowingDialog.svelte";
   import { shortensRetention } from "./retention";
   import RoomFields, { type RoomPart, type RoomPolicy } from "./RoomFields.svelte";
@@ -112,9 +121,10 @@
     const ending = endingGrants(access, room, to);
     const partial = access.total > access.readers.length || participants > people.length;
     const endsLinks = narrows(room, to) && access.grants.some(({ kind }) => kind !== "stream_key");
-    if (!endsLinks && stay.length === 0) return nothing;
+    const losesAccess = locksOut(access, home.account, room, to);
+    if (!endsLinks && !losesAccess && stay.length === 0) return nothing;
     return new Promise<Choice | undefined>(
-      (onanswer) => (narrowing = { room, to, ending, stay, partial, onanswer }),
+      (onanswer) => (narrowing = { room, to, ending, stay, partial, losesAccess, onanswer }),
     ).finally(() => (narrowing = undefined));
   }
 

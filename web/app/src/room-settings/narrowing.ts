@@ -1,5 +1,6 @@
 import {
   HubbubError,
+  type Account,
   type LastingRoom,
   type LastingRooms,
   type RoomAccess,
@@ -48,6 +49,18 @@ export function staying({ readers }: RoomAccess, inVoice: readonly User[], from:
       stay.push({ user, reason: "present", ...(rank && { rank }) });
   }
   return narrows(from, to) ? stay : stay.filter(({ rank }) => rank === "moderator");
+}
+
+/** Whether a change keeps out the moderator who makes it. A group's role does not admit them. */
+export function locksOut(
+  { readers }: RoomAccess,
+  viewer: Account | undefined,
+  from: Pick<LastingRoom, "role">,
+  to: Entry,
+): boolean {
+  if (viewer?.role !== "moderator" || !excludes(to)) return false;
+  const self = readers.find(({ user }) => user.id === viewer.id);
+  return self ? self.reason !== "role" : !from.role; // they may be on a later page
 }
 
 /** Takes the readers' own roles, and puts them out of voice. */

@@ -135,7 +135,8 @@ export const account = {
     exportText: "Download your profile, rooms, messages and files as a ZIP file.",
     download: "Download",
     delete: "Delete account",
-    deleteText: "Your profile, images and messages will be deleted. This can’t be undone.",
+    deleteText:
+      "Your profile, images and messages will be deleted. Your invites and links stop working. This can’t be undone.",
     deleteGo: "Delete permanently",
     deleted: "Your account has been deleted.",
     signedInAs: (login: string) => `Signed in as ${login}`,

@@ -27,12 +27,12 @@ export const confirm = {
   },
   leavePrivateRoom: {
     title: "Leave this private room?",
-    text: "You will lose access to the room and its messages, files and recordings. Only a host can add you again.",
+    text: "You will lose access to the room and its messages, files and recordings. Your invites and links to it stop working. Only a host can add you again.",
     yes: "Leave room",
   },
   giveUpHost: {
     title: "Give up your host role?",
-    text: "You will no longer be able to manage this room. Only another host or a moderator can make you a host again.",
+    text: "You will no longer be able to manage this room. Your invites and links that need the role stop working. Only another host or a moderator can make you a host again.",
     yes: "Give up role",
   },
   leaveGroup: {

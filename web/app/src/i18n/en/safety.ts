@@ -8,7 +8,8 @@ export const safety = {
   youMayUnmute: "You can unmute again.",
   timeout: "Timeout",
   timeoutTitle: (name: string) => `Time out ${name}`,
-  timeoutText: "They can listen and read, but cannot speak, write, react or call anywhere on this server.",
+  timeoutText:
+    "They can listen and read, but cannot speak, write, react or call anywhere on this server. Their invites and links stop working until it ends.",
   timeoutGuests: "It also applies to guests who later connect from their network, so signing out doesn’t end it.",
   reason: "Reason (optional)",
   timeoutReasonHint: "They’ll see it.",

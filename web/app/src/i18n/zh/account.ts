@@ -127,7 +127,7 @@ export const account: typeof en.account = {
     exportText: "将您的个人资料、房间、消息和文件下载为 ZIP 文件。",
     download: "下载",
     delete: "删除账户",
-    deleteText: "您的个人资料、图片和消息都将被删除。此操作无法撤销。",
+    deleteText: "您的个人资料、图片和消息都将被删除。您的邀请和链接将失效。此操作无法撤销。",
     deleteGo: "永久删除",
     deleted: "您的账户已删除。",
     signedInAs: (login) => `已登录：${login}`,

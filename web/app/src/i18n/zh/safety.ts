@@ -9,7 +9,8 @@ export const safety: typeof en.safety = {
   youMayUnmute: "您现在可以取消静音了。",
   timeout: "禁言",
   timeoutTitle: (name) => `禁言${name}`,
-  timeoutText: "对方仍可收听和阅读，但在本服务器内无法发言、发消息、添加回应或发起通话。",
+  timeoutText:
+    "对方仍可收听和阅读，但在本服务器内无法发言、发消息、添加回应或发起通话。禁言期间，对方的邀请和链接暂停使用。",
   timeoutGuests: "此后从对方网络连接的访客也会被禁言，因此退出登录无法解除禁言。",
   reason: "原因（可选）",
   timeoutReasonHint: "对方会看到此原因。",
