@@ -55,7 +55,12 @@ test("newcomers are slowed down, paused, and held for approval", async ({ person
 
   await test.step("the owner approves the account, and ends the pause", async () => {
     await ada.get("waiting-accounts").click();
+    await expect(ada.get("waiting-person")).toContainText("Invite ");
+    await ada.get("select-all-waiting").click();
+    await expect(ada.get("select-waiting")).toBeChecked();
+    await expect(ada.get("selected-count")).toHaveText("1 selected");
     await ada.get("approve").click();
+    await expect(ada.get("selected-count"), "an approved account is not banned with the rest").toHaveCount(0);
     await expect(ada.get("waiting")).toHaveCount(0);
     await ada.page.keyboard.press("Escape");
     await expect(ada.get("waiting-accounts")).toHaveCount(0);

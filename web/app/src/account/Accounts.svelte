@@ -10,7 +10,7 @@
   import FormError from "../ui/FormError.svelte";
   import Row from "../ui/Row.svelte";
   import SelectField from "../ui/SelectField.svelte";
-  import { MemberSelection } from "./member-selection.svelte";
+  import { mayManage, MemberSelection } from "./member-selection.svelte";
   import AccountRow from "./AccountRow.svelte";
   import { FormRequest } from "../state/app/form-request.svelte";
 
@@ -29,6 +29,7 @@
   const t = $derived(language.t.house);
   const words = $derived(cleanupWords(language.locale).members);
   const attempt = new FormRequest(() => language.t.account.problem);
+  const headingId = $props.id();
 
   /** Must match the server's page size. */
   const pageSize = 100;
@@ -106,6 +107,7 @@
   const decide = (person: Account, state: "active" | "disabled") =>
     attempt.run(async () => {
       changed(await connection.client!.accounts.changePerson(person.id, { state }));
+      selection.remove(person);
       ondecided(person);
     });
 
@@ -118,11 +120,35 @@
 
 {#if waiting.length > 0}
   <section data-testid="waiting">
-    <h3>{t.waiting(waiting.length)}</h3>
+    <div class="heading">
+      <h3 id={headingId}>{t.waiting(waiting.length)}</h3>
+      <button
+        type="button"
+        class="button quiet"
+        data-testid="select-all-waiting"
+        aria-describedby={headingId}
+        onclick={() => selection.add(waiting)}
+      >
+        {words.selectAll}
+      </button>
+    </div>
     <ul>
       {#each waiting as person (person.id)}
-        <Row title={people.label(person)} line={person.login} data-testid="waiting-person" data-name={person.name}>
-          {#snippet mark()}<Avatar {person} size="36px" />{/snippet}
+        {@const line = person.invite ? `${person.login} · ${words.invite(inviteCode(person.invite.id))}` : person.login}
+        <Row title={people.label(person)} {line} data-testid="waiting-person" data-name={person.name}>
+          {#snippet mark()}
+            <span class="check">
+              <input
+                type="checkbox"
+                data-testid="select-waiting"
+                aria-label={words.select(people.label(person))}
+                disabled={!mayManage(home.account, person)}
+                checked={selection.has(person)}
+                onclick={({ shiftKey }) => selection.toggle(person, waiting, shiftKey)}
+              />
+            </span>
+            <Avatar {person} size="36px" />
+          {/snippet}
           {#snippet tools()}
             <button
               type="button"
@@ -264,6 +290,12 @@
     padding: 14px 16px 6px;
     border-radius: var(--radius);
     background: var(--ember-wash);
+  }
+  .heading {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    justify-content: space-between;
   }
   h3 {
     font-size: 1.0625rem;

@@ -30,6 +30,10 @@ export class MemberSelection {
     for (const person of people) if (mayManage(this.#viewer(), person)) this.#chosen.set(person.id, person);
   }
 
+  remove({ id }: Account): void {
+    this.#chosen.delete(id);
+  }
+
   /** With `range`, the rows between this one and the one toggled last get its new state too. */
   toggle(person: Account, rows: readonly Account[], range: boolean): void {
     const [to, from] = [rows.indexOf(person), rows.findIndex(({ id }) => id === this.#anchor)];

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { openPeople, openReports } from "../state/app/global-dialogs.svelte";
+  import { openReports, openServerSettings } from "../state/app/global-dialogs.svelte";
   import { useConnection, useHome, usePage } from "../state/context";
   import Icon, { type IconName } from "../ui/Icon.svelte";
 
@@ -36,7 +36,9 @@
     </button>
   </div>
 {/if}
-{@render queue("waiting-accounts", "invite", t.newcomers.waiting, home.waitingAccounts, openPeople)}
+{@render queue("waiting-accounts", "invite", t.newcomers.waiting, home.waitingAccounts, () =>
+  openServerSettings("people"),
+)}
 {@render queue("reports", "flag", t.queue.title, home.reports.open, openReports)}
 
 <style>
