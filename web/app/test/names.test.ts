@@ -33,7 +33,7 @@ test("bot accounts and bot: IDs are bots, and the IDs need no profile", () => {
 
 test("the pre-join page marks a bot before the visitor has connected", () => {
   const people = new People({} as Connection);
-  const door = { room: "tea", participants: 1, people: [{ id: "u-17", name: "Helper", bot: true }] };
+  const door = { room: "tea", participants: 1, people: [{ id: "u-17", name: "Helper", bot: true as const }] };
   const text = describeParticipants(door, fakePage().language, (user) => people.label(user));
   expect(text).toBe("Helper (bot) is in voice.");
 });
