@@ -26,7 +26,7 @@ func addModeration(b *base, users userArea, rooms roomArea, endpoint *signaling.
 	b.add(moderator.Module())
 }
 
-func addRoomAccess(b *base, users userArea, rooms roomArea) {
+func addRoomAccess(b *base, users userArea, rooms roomArea, media mediaArea) {
 	if !b.hasDatabase() {
 		return
 	}
@@ -41,6 +41,7 @@ func addRoomAccess(b *base, users userArea, rooms roomArea) {
 		StaffAndBots: accountdb.New(b.cfg.Storage).StaffAndBots,
 		Waiting:      accountdb.New(b.cfg.Storage).WaitingUsers,
 		Roster:       rooms.live.Roster,
+		Listeners:    media.broadcasts.Listeners,
 	}).Module())
 }
 

@@ -45,7 +45,7 @@ func New(cfg Config) *Server {
 	addModeration(b, users, rooms, endpoint)
 	addRoomChat(b, rooms, chat)
 	accounts := newAccounts(b, users, hooks, rooms, endpoint, chat, voice, push)
-	addRoomAccess(b, users, rooms)
+	addRoomAccess(b, users, rooms, media)
 	addLobby(b, users, rooms, endpoint, media, accounts)
 	if !cfg.offline {
 		addServerStatus(b, hooks, rooms, endpoint, chat, accounts)

@@ -70,6 +70,16 @@ func readRows(ctx context.Context, q storage.Querier, condition string, args ...
 	return rows, nil
 }
 
+// HasUnlisted reports whether a room may have working invitations of an earlier release, which stored none.
+func (t *Table) HasUnlisted(ctx context.Context, room string) (has bool, err error) {
+	err = t.cfg.DB.Read(ctx, func(q storage.Querier) error {
+		return q.QueryRowContext(ctx, `SELECT EXISTS (SELECT 1 FROM grants WHERE room = $1 AND id = $2 AND revoked_at = 0)`,
+			room, allInvitations).
+			Scan(&has)
+	})
+	return has, err
+}
+
 // counts are the rows that count against a new one.
 type counts struct{ ofUser, ofRoom, ofNetwork, total int }
 

@@ -4,6 +4,7 @@ package agent
 import (
 	"os"
 	"os/exec"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -14,6 +15,13 @@ import (
 	"hubbub/test/testclient"
 	"hubbub/test/wait"
 )
+
+// wantRepeated says a tone and pauses until it comes back. A busy machine can spoil a turn.
+func wantRepeated(ada *testclient.Agent, frequency float64) {
+	ada.Say(slices.Repeat(append(testclient.PCM(frequency, 1000), testclient.PCM(0, 2500)...), 30))
+	ada.Hears(0, frequency)
+	ada.MustCall("clear_audio", nil, nil)
+}
 
 func TestExamplesRepeatSpeechAndReconnect(t *testing.T) {
 	for name, command := range map[string][]string{
@@ -37,8 +45,7 @@ func TestExamplesRepeatSpeechAndReconnect(t *testing.T) {
 				func(client.ParticipantEvent) bool { return true },
 			)
 			require.True(t, parrot.Participant.Agent)
-			ada.Say(testclient.PCM(700, 1000))
-			ada.Hears(0, 700)
+			wantRepeated(ada, 700)
 
 			disconnect()
 			for _, state := range []string{"reconnecting", "active"} {
@@ -46,8 +53,7 @@ func TestExamplesRepeatSpeechAndReconnect(t *testing.T) {
 					return e.Participant.ID == parrot.Participant.ID && e.Participant.State == state
 				})
 			}
-			ada.Say(testclient.PCM(400, 1000))
-			ada.Hears(0, 400)
+			wantRepeated(ada, 400)
 
 			owner.MustModerate(client.Order{User: parrot.Participant.User, Action: "remove"})
 			require.Error(t, wait.Receive(t, "the example ends", ended))

@@ -71,6 +71,8 @@ type accessResult struct {
 	Everyone string `json:"everyone,omitempty" enum:"accounts,guests"`
 	// The server has API keys, which read every room and can give any user a token for it.
 	Tokens bool `json:"tokens,omitempty"`
+	// Invitations of v0.1.0 or earlier may work without being listed, until all invitations are revoked.
+	Unlisted bool `json:"unlisted,omitempty"`
 	// Up to 200, in the order of the values of `reason`.
 	Readers []readerObject `json:"readers"`
 	// The number of readers on all pages.
@@ -97,6 +99,9 @@ func (s *Service) roomAccess(ctx context.Context, _ caller.Caller, in accessPara
 			return g.Kind == grants.Invitation && !s.admits(guestBy(g, "guest"), in.Room)
 		})
 		result := accessResult{Everyone: s.everyoneIn(in.Room), Tokens: s.cfg.Tokens.HaveTokens()}
+		if result.Unlisted, err = s.cfg.Grants.HasUnlisted(ctx, in.Room); err != nil {
+			return nil, err
+		}
 		readers, err := s.readersOf(ctx, in.Room, result.Everyone, ways)
 		if err != nil {
 			return nil, err
@@ -219,6 +224,11 @@ func (s *Service) connected(ctx context.Context, name, everyone string) []reader
 	inside, _ := s.cfg.Roster(ctx, name)
 	all := slices.Concat(
 		append(rpc.CallAll[[]readerObject](ctx, s.cfg.Hub.Nodes, kindBearers, name), s.localBearers(name))...)
+	for _, u := range s.cfg.Listeners(ctx, name) {
+		if account, _ := s.cfg.Account(u.ID); account.Rank == 0 {
+			all = append(all, readerObject{User: u, Reason: byToken})
+		}
+	}
 	for _, u := range inside {
 		if account, _ := s.cfg.Account(u.ID); everyone == "" || account.Rank == 0 {
 			all = append(all, readerObject{User: identity.User{ID: u.ID, Name: u.Name}, Reason: asPresent})

@@ -64,6 +64,8 @@ type Config struct {
 	Waiting func(ctx context.Context) ([]string, error)
 	// StaffAndBots returns the user IDs of the owners, moderators and bots.
 	StaffAndBots func(ctx context.Context) ([]string, error)
+	// Listeners lists who listens to a room from outside with a token of their own. It may wait for other nodes.
+	Listeners func(ctx context.Context, name string) []identity.User
 	// Roster lists who is in a room. It may wait for the room's owner node.
 	Roster func(ctx context.Context, name string) ([]live.User, bool)
 }

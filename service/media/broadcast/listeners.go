@@ -90,6 +90,14 @@ func (s *Service) listenersOf(ctx context.Context, f listenerFilter) []listener 
 	return oldestOfEach(slices.Concat(onAllNodes(ctx, s.cfg.Nodes, kindListeners, f, s.serveListeners)...))
 }
 
+// Listeners lists the users who listen to a room from outside with a token of their own. It may wait for other nodes.
+func (s *Service) Listeners(ctx context.Context, name string) (users []identity.User) {
+	for _, l := range s.listenersOf(ctx, listenerFilter{Room: name}) {
+		users = append(users, l.User)
+	}
+	return users
+}
+
 // onAllNodes returns the responses of this node, whose handler must not fail, and of the others that respond in time.
 func onAllNodes[Q, A any](
 	ctx context.Context, nodes rpc.Peers, kind string, q Q, serve func(context.Context, node.Process, Q) (A, error),

@@ -1,6 +1,7 @@
 package media
 
 import (
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
@@ -228,6 +229,12 @@ func TestHostsEndNamedListeners(t *testing.T) {
 					heard, _ := listen(t, b.Endpoint, token)
 					own, _ := listen(t, b.Endpoint, testclient.Token(t, "ada", testclient.Grants{"role": "host"}))
 					require.Len(t, broadcastSettings(host).Listeners, 2)
+					if kind == "persistent" {
+						host.MustCall("change_room", object{"room": tea, "enter": "members"}, nil)
+						var page struct{ Readers []struct{ User client.User } }
+						host.MustCall("room_access", object{"room": tea}, &page)
+						require.Contains(t, fmt.Sprint(page), "{bea ")
+					}
 
 					host.MustCall(tc.method, tc.params, nil)
 					wait.Receive(t, "the end of the stream", heard.ended)

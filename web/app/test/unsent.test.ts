@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { en } from "../src/i18n/en";
 import { zh } from "../src/i18n/zh";
-import { unsentMessage } from "../src/text/unsent";
+import { unsentMessage } from "../src/chat/unsent";
 
 test.each([
   [{ blocked: true }, "Not sent. This person doesn’t accept direct messages from you."],

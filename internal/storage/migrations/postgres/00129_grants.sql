@@ -38,4 +38,7 @@ CREATE INDEX grant_users_at ON grant_users (room, at);
 CREATE TABLE grant_changes (last BIGINT NOT NULL);
 INSERT INTO grant_changes (last) VALUES (0);
 
+-- These rooms may have invitations that are not stored, until revoked_at is set.
+INSERT INTO grants (room, id, kind, created_at) SELECT name, '*', 'invitation', 0 FROM rooms WHERE removed_at = 0;
+
 ALTER TABLE rooms ADD COLUMN exclude_moderators BOOLEAN NOT NULL DEFAULT FALSE;

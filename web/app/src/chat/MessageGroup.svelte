@@ -10,7 +10,7 @@
   import { describeFiles } from "../text/files";
   import { plain } from "../text/plain";
   import type { Entry } from "../text/timeline";
-  import { unsentMessage } from "../text/unsent";
+  import { unsentMessage } from "./unsent";
   import { contextMenu, type MenuAnchor } from "../ui/context-menu";
   import Icon from "../ui/Icon.svelte";
   import Avatar from "../ui/Avatar.svelte";

@@ -1876,6 +1876,11 @@ export interface RoomAccess {
   readonly everyone?: "accounts" | "guests";
   /** The server has API keys, which read every room and can give any user a token for it. */
   readonly tokens?: true;
+  /**
+   * Invitations of v0.1.0 or earlier may work without being listed, until all invitations are
+   * revoked.
+   */
+  readonly unlisted?: true;
   /** Up to 200, in the order of the values of `reason`. */
   readonly readers: readonly RoomReader[];
   /** The number of readers on all pages. */

@@ -1,6 +1,6 @@
 import type { Dictionary } from "../i18n/en";
-import { newcomerMessage } from "./newcomer";
-import type { Entry } from "./timeline";
+import { newcomerMessage } from "../text/newcomer";
+import type { Entry } from "../text/timeline";
 
 /** The status of a message that was not delivered, with the reason if the server has refused it. */
 export function unsentMessage(
