@@ -1,7 +1,7 @@
 <script lang="ts">
   import { canUsePasskeys, type AccessGrant, type Account, type Passkey, type Profile } from "@hubbub/client";
   import { accessWords } from "../i18n/access-words";
-  import GrantChoices from "../room-settings/GrantChoices.svelte";
+  import GrantChoices from "../grants/GrantChoices.svelte";
   import { useConfirm } from "../state/use-confirm";
   import { useConnection, usePage } from "../state/context";
   import Field from "../ui/Field.svelte";

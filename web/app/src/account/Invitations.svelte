@@ -1,7 +1,7 @@
 <script lang="ts">
   import type { Link } from "@hubbub/client";
   import { onMount } from "svelte";
-  import { titleOfGrant } from "../room-settings/grant-text";
+  import { titleOfGrant } from "../grants/grant-text";
   import GrantRow from "../room-settings/GrantRow.svelte";
   import { useConfirm } from "../state/use-confirm";
   import { useConnection, useHome, usePage, usePeople } from "../state/context";

@@ -1,7 +1,7 @@
 <script lang="ts">
   import type { AccessGrant, Account } from "@hubbub/client";
   import { accessWords } from "../i18n/access-words";
-  import GrantChoices from "../room-settings/GrantChoices.svelte";
+  import GrantChoices from "../grants/GrantChoices.svelte";
   import { useConnection, useHome, usePage } from "../state/context";
   import Field from "../ui/Field.svelte";
   import FormError from "../ui/FormError.svelte";

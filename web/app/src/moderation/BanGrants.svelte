@@ -1,7 +1,7 @@
 <script lang="ts">
   import type { AccessGrant, AffectedGrants } from "@hubbub/client";
   import { accessWords } from "../i18n/access-words";
-  import GrantChoices from "../room-settings/GrantChoices.svelte";
+  import GrantChoices from "../grants/GrantChoices.svelte";
   import { useConnection, usePage } from "../state/context";
 
   interface Props {

@@ -5,7 +5,7 @@
   import { usePage } from "../state/context";
   import Icon from "../ui/Icon.svelte";
   import Row from "../ui/Row.svelte";
-  import { describeGrant, titleOfGrant } from "./grant-text";
+  import { describeGrant, titleOfGrant } from "../grants/grant-text";
 
   interface Props {
     grant: AccessGrant;

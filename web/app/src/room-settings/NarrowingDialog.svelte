@@ -3,8 +3,8 @@
   import Confirm from "../dialogs/Confirm.svelte";
   import { accessWords } from "../i18n/access-words";
   import { useHome, usePage, usePeople } from "../state/context";
-  import { describeReader } from "./grant-text";
-  import GrantChoices from "./GrantChoices.svelte";
+  import { describeReader } from "../grants/grant-text";
+  import GrantChoices from "../grants/GrantChoices.svelte";
   import { excludes, narrows, type Choice, type Entry } from "./narrowing";
 
   interface Props {

@@ -11,7 +11,7 @@
   import FormError from "../ui/FormError.svelte";
   import Icon from "../ui/Icon.svelte";
   import Row from "../ui/Row.svelte";
-  import { describeReader, titleOfGrant } from "./grant-text";
+  import { describeReader, titleOfGrant } from "../grants/grant-text";
   import GrantRow from "./GrantRow.svelte";
 
   /** Everybody who can read or hear a room and why, and every way in, as the server's policy sees them. */
