@@ -106,7 +106,9 @@
   <p class="summary" tabindex="-1" bind:this={summary} data-testid="access-summary" data-everyone={shown.everyone}>
     <Icon name={shown.everyone ? "people" : "lock"} />
     <span>
-      {t.summary[shown.everyone ?? "listed"]}{#if shown.tokens}<small>{t.tokens}</small>{/if}
+      {t.summary[shown.everyone ?? (shown.unlisted ? "unlisted" : "listed")]}
+      {#if shown.unlisted}<small data-testid="access-unlisted">{t.unlisted}</small>{/if}
+      {#if shown.tokens}<small>{t.tokens}</small>{/if}
     </span>
   </p>
 

@@ -7,7 +7,11 @@ export const access = {
     guests: "Anyone with this room’s address can read it and listen, even without an account.",
     accounts: "Everyone with an account can read this room and listen, and so can the guests below.",
     listed: "Only the people below, and anyone with one of these links, can read this room or listen.",
+    unlisted:
+      "The people below, and anyone with one of these links or an unlisted invite, can read this room or listen.",
   },
+  unlisted:
+    "Invites from before v0.2.0 or from the command line may still work, and aren’t listed until their next use. To end them, choose “Revoke all guest invites”.",
   tokens: "Whoever runs the server can also let people in with an API key.",
   ways: "Invites and links",
   noWays: "No invites or links.",
