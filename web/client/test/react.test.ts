@@ -158,6 +158,28 @@ describe("a room", () => {
     expect(device.current.enabled).toBe(false);
   });
 
+  it("mutes a user who joins as a listener", async () => {
+    const [room, device] = [probe(() => Hubbub.useRoom("lounge")), probe(Hubbub.useMicrophone)];
+    server.self = { ...server.self, role: "listener" };
+    server.room = { ...server.room, participants: [server.self] };
+    await show(room, device);
+    await perform(room.current.join);
+    expect([room.current.room?.self.role, server.connection.last("update")?.params["muted"]]).toEqual([
+      "listener",
+      true,
+    ]);
+    expect(device.current.enabled).toBe(false);
+  });
+
+  it("stays muted when the provider replaces its client", async () => {
+    const [room, device] = [probe(() => Hubbub.useRoom("lounge")), probe(Hubbub.useMicrophone)];
+    await show(room, device);
+    await perform(device.current.toggle);
+    await render(provider([room.element, device.element], { name: "Anna" }));
+    await perform(room.current.join);
+    expect(room.current.room?.muted).toBe(true);
+  });
+
   it("starts muted after a mute in the previous room, until the user unmutes", async () => {
     const [first, second] = [probe(() => Hubbub.useRoom("lounge")), probe(() => Hubbub.useRoom("garden"))];
     const device = probe(Hubbub.useMicrophone);

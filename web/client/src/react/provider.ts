@@ -5,7 +5,7 @@ import { tokenFrom } from "../connection/token-url.js";
 import type { ClientOptions } from "../core/options.js";
 import { subjectOf, type Token } from "../element/credentials.js";
 import type { ReceivedWhisper } from "../messaging/whispers.js";
-import { useValue } from "./state.js";
+import { State, useValue } from "./state.js";
 import { Store, type ConnectionStatus } from "./store.js";
 
 export interface HubbubProviderProps {
@@ -33,9 +33,10 @@ export function HubbubProvider({ url, tokenUrl, name, options, children, ...rest
   const token = useMemo(() => given ?? (tokenUrl ? tokenFrom(tokenUrl) : undefined), [given, tokenUrl]);
   const subject = typeof token === "function" ? tokenUrl : subjectOf(token);
   const [userChanges, setUserChanges] = useState(0);
+  const [muted] = useState(() => new State(false));
   const store = useMemo(() => {
     const defaults = { exclusive: true, muteAfterAbsence: true };
-    return new Store({ ...defaults, ...options, url, ...(name && { name }), ...(token && { token }) });
+    return new Store({ ...defaults, ...options, url, ...(name && { name }), ...(token && { token }) }, muted);
   }, [url, name, subject, userChanges]);
   useEffect(() => store.updateToken(token), [store, token]);
   useEffect(() => store.on("ended", ({ cause }) => cause === "user_changed" && setUserChanges((n) => n + 1)), [store]);

@@ -25,8 +25,6 @@ export interface ConnectionStatus {
 export class Store extends Client {
   readonly connection = new State<ConnectionStatus>({ state: "idle" });
   readonly currentRoom = new State<Room | undefined>(undefined);
-  /** A mute outlasts its room, so that no later room or call opens the microphone. */
-  readonly muted = new State(false);
   readonly whisperLog = new State<readonly ReceivedWhisper[]>([]);
   readonly ownCall = new OwnCall(this);
   #token: ClientOptions["token"];
@@ -35,7 +33,11 @@ export class Store extends Client {
   #roomWithVideo: Room | undefined;
   readonly #hangUp = (): void => void this.ownCall.end();
 
-  constructor(options: ClientOptions) {
+  /** `muted` outlasts a room and this client, so that no later room or call opens the microphone. */
+  constructor(
+    options: ClientOptions,
+    readonly muted: State<boolean>,
+  ) {
     super(options);
     this.#token = options.token;
     this.on("state", (state, { error }) => this.connection.set({ state, user: this.user, error }));
@@ -75,6 +77,7 @@ export class Store extends Client {
     const room = await super.join(name, { ...options, ...(this.muted.get() && { muted: true }) });
     if (room !== this.room || room === this.currentRoom.get()) return room;
     if (this.muted.get() && !room.muted) room.setMuted(true).catch(() => undefined); // muted during the join
+    stopListenerMedia(room);
     room.on("muted", (muted) => room.hasLeft || this.muted.set(muted));
     room.on("left", () => this.currentRoom.set(undefined));
     room.on("participants", () => stopListenerMedia(room));
