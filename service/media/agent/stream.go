@@ -37,7 +37,7 @@ type stream struct {
 	mu     sync.Mutex
 	visit  *visit // nil outside a room
 	played int    // bytes, in earlier visits
-	odd    []byte // half a sample: HTTP responses, which bots pass on, are split at any byte
+	odd    []byte // half a sample: HTTP responses, which bots pass on, are split at any byte. Only clear drops it
 }
 
 // visit is an agent's stay in one room. Nothing carries over to the next room. stream.mu guards it.
@@ -85,7 +85,7 @@ func (st *stream) exit(v *visit) {
 	if st.visit == nil || v != nil && v != st.visit {
 		return
 	}
-	v, st.visit, st.odd = st.visit, nil, nil
+	v, st.visit = st.visit, nil
 	close(v.finished)
 	v.feed.Close()
 	v.hearing.end()
@@ -134,7 +134,6 @@ func (st *stream) tick(v *visit, skipped int) {
 	}
 	if !v.peer.IsPublishing() {
 		st.drop(v.voice.clear(), whileMuted)
-		st.odd = nil
 	}
 	if v.held > 0 && len(st.seat.Participants()) > 1 {
 		v.held--

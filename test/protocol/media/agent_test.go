@@ -127,11 +127,11 @@ func TestAgentIsSubjectToBlocksMutesAndBans(t *testing.T) {
 	other.Hears(0, callerTone)
 	ada.MustModerate(client.Order{User: bot.User(), Action: "server_mute"})
 	require.Greater(t, wantDropped(bot, "muted").Duration, 1000)
-	bot.Say(testclient.PCM(callerTone, 60_000)[:100_001]) // abandoned within a sample
+	bot.Say(testclient.PCM(callerTone, 60_000)[:100_001]) // a stream that continues after the mute
 	wantWithout(other, hostTone, callerTone)
 	ada.MustModerate(client.Order{User: bot.User(), Action: "server_unmute"})
 	bot.MustUpdate(client.Change{Muted: new(false)})
-	bot.Say(testclient.PCM(callerTone, 60_000))
+	bot.Say(testclient.PCM(callerTone, 60_000)[100_001:])
 	other.Hears(0, callerTone)
 
 	ada.MustModerate(client.Order{User: bot.User(), Action: "ban"})
