@@ -39,7 +39,6 @@ func addRoomAccess(b *base, users userArea, rooms roomArea, media mediaArea) {
 		Hub:          b.hub,
 		Account:      b.sources.accountOf,
 		StaffAndBots: accountdb.New(b.cfg.Storage).StaffAndBots,
-		Waiting:      accountdb.New(b.cfg.Storage).WaitingUsers,
 		Roster:       rooms.live.Roster,
 		Listeners:    media.broadcasts.Listeners,
 	}).Module())

@@ -49,8 +49,8 @@ type readerObject struct {
 	Role   string `json:"role,omitempty" enum:"host,speaker,listener"`
 	Rank   string `json:"rank,omitempty" enum:"moderator,owner"`
 	Bot    bool   `json:"bot,omitempty"`
-	// The account waits for approval, and has this access afterwards.
-	Waiting bool `json:"waiting,omitempty"`
+	// The account waits for approval or is disabled, and has this access once it is active.
+	Inactive bool `json:"inactive,omitempty"`
 	// The name of the group that gives the role.
 	Group string `json:"group,omitempty"`
 	// The user who gave the role.
@@ -157,11 +157,6 @@ func (s *Service) readersOf(ctx context.Context, name, everyone string, ways []g
 	if err != nil {
 		return nil, err
 	}
-	waiting, err := s.cfg.Waiting(ctx)
-	if err != nil {
-		return nil, err
-	}
-	slices.Sort(waiting)
 	found := make(map[string]readerObject)
 	consider := func(who identity.Identity, r readerObject) {
 		if _, listed := found[who.User.ID]; !listed && s.admits(who, name) &&
@@ -176,8 +171,8 @@ func (s *Service) readersOf(ctx context.Context, name, everyone string, ways []g
 			r.Reason = byGroup
 		}
 		consider(s.identityOf(user), r)
-		if _, r.Waiting = slices.BinarySearch(waiting, user); r.Waiting && found[user].Reason == "" {
-			r.User.ID = user
+		if account, _ := s.cfg.Account(user); account.Rank != 0 && !account.Active && found[user].Reason == "" {
+			r.User.ID, r.Inactive = user, true
 			found[user] = r
 		}
 	})

@@ -60,8 +60,6 @@ type Config struct {
 	Hub     *online.Hub
 	// Account returns the state of an account. It must not block.
 	Account func(user string) (_ access.Account, known bool)
-	// Waiting returns the user IDs of the accounts that wait for approval.
-	Waiting func(ctx context.Context) ([]string, error)
 	// StaffAndBots returns the user IDs of the owners, moderators and bots.
 	StaffAndBots func(ctx context.Context) ([]string, error)
 	// Listeners lists who listens to a room from outside with a token of their own. It may wait for other nodes.

@@ -447,7 +447,7 @@ func TestWaitingAccountIsListedWithItsRole(t *testing.T) {
 			client.NewAccount{Login: "wes", Password: password, Name: "wes", Link: link})
 		require.NoError(t, err)
 		wes := &user{id: in.Account.ID}
-		require.True(t, d.host.accessPage().reader(wes).Waiting)
+		require.True(t, d.host.accessPage().reader(wes).Inactive)
 		d.host.must("set_room_role", object{"room": tea, "user": wes.id, "role": nil})
 		require.Empty(t, d.host.accessPage().reader(wes).Reason)
 	})

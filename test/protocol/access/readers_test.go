@@ -25,7 +25,7 @@ type accessPage struct {
 type reader struct {
 	User                                 struct{ ID, Name string }
 	Reason, Role, Rank, Group, By, Grant string
-	Bot, Waiting                         bool
+	Bot, Inactive                        bool
 }
 
 type grant struct {
@@ -223,6 +223,10 @@ func (r *readership) compare(t *rapid.T) {
 	for _, u := range r.users {
 		reads := r.reads(t, u)
 		page := r.boss.accessPage()
+		if page.reader(u).Inactive {
+			require.False(t, reads, "%s reads with an inactive account", u.name)
+			continue
+		}
 		if !reads && page.reader(u).Reason == "" && page.Everyone != "" {
 			continue // an open room does not list whom it keeps out
 		}

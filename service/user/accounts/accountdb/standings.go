@@ -51,25 +51,16 @@ func (s *Store) Standings(ctx context.Context) (all []Standing, err error) {
 }
 
 // StaffAndBots returns the user IDs of the owners, moderators and bots.
-func (s *Store) StaffAndBots(ctx context.Context) ([]string, error) {
-	return s.usersWhere(ctx, `a.role <> $1 OR a.maker <> ''`, Member)
-}
-
-// WaitingUsers returns the user IDs of the accounts that wait for approval.
-func (s *Store) WaitingUsers(ctx context.Context) ([]string, error) {
-	return s.usersWhere(ctx, `a.state = $1`, Waiting)
-}
-
-func (s *Store) usersWhere(ctx context.Context, condition string, arg any) (users []string, err error) {
+func (s *Store) StaffAndBots(ctx context.Context) (users []string, err error) {
 	err = s.db.Read(ctx, func(q storage.Querier) error {
 		users = nil
-		return storage.Each(ctx, q, `SELECT p.id`+tables+`WHERE `+condition, []any{arg},
+		return storage.Each(ctx, q, `SELECT p.id`+tables+`WHERE a.role <> $1 OR a.maker <> ''`, []any{Member},
 			func(scan func(...any) error) error {
 				users = append(users, "")
 				return scan(&users[len(users)-1])
 			})
 	})
-	return users, wrap("list accounts", err)
+	return users, wrap("list staff and bots", err)
 }
 
 // HasOwner reports whether the server has an owner.

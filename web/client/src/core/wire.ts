@@ -2074,8 +2074,8 @@ export interface RoomReader {
   readonly role?: "host" | "speaker" | "listener";
   readonly rank?: "moderator" | "owner";
   readonly bot?: true;
-  /** The account waits for approval, and has this access afterwards. */
-  readonly waiting?: true;
+  /** The account waits for approval or is disabled, and has this access once it is active. */
+  readonly inactive?: true;
   /** The name of the group that gives the role. */
   readonly group?: string;
   /** The user who gave the role. */

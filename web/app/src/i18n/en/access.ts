@@ -49,7 +49,7 @@ export const access = {
     present: "In the room now",
     bot: "Bots can enter rooms that aren’t private",
   },
-  waiting: "Waiting for approval",
+  inactive: "Once their account is approved or enabled",
   ranks: { moderator: "Server moderator", owner: "Server owner" },
   group: (name: string) => `In the group ${name}`,
   came: (kind: string, by: string) => `${kind} by ${by}`,

@@ -46,7 +46,7 @@ export const access: typeof en = {
     present: "正在房间内",
     bot: "机器人可以进入非私密房间",
   },
-  waiting: "等待审批",
+  inactive: "账户获批或启用后生效",
   ranks: { moderator: "服务器管理员", owner: "服务器所有者" },
   group: (name) => `属于群组 ${name}`,
   came: (kind, by) => `${by} 的${kind}`,
