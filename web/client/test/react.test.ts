@@ -19,6 +19,8 @@ beforeEach(() => {
   browser.devices.next = microphone = new FakeTrack();
   server = new FakeServer();
   render = strictRoot();
+  const stored = new Map<string, string>();
+  vi.stubGlobal("sessionStorage", { getItem: (key: string) => stored.get(key), setItem: stored.set.bind(stored) });
 });
 
 afterEach(async () => {
@@ -178,6 +180,20 @@ describe("a room", () => {
     await render(provider([room.element, device.element], { name: "Anna" }));
     await perform(room.current.join);
     expect(room.current.room?.muted).toBe(true);
+  });
+
+  it("stays muted after a muted join and a reload", async () => {
+    const [first, second] = [
+      probe(() => Hubbub.useRoom("lounge", { muted: true })),
+      probe(() => Hubbub.useRoom("garden")),
+    ];
+    await show(first);
+    await perform(first.current.join);
+    await render(null);
+    browser.devices.next = new FakeTrack();
+    await show(second);
+    await perform(second.current.join);
+    expect(server.connection.last("join")?.params).toMatchObject({ room: "garden", muted: true });
   });
 
   it("starts muted after a mute in the previous room, until the user unmutes", async () => {

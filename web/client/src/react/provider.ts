@@ -5,7 +5,8 @@ import { tokenFrom } from "../connection/token-url.js";
 import type { ClientOptions } from "../core/options.js";
 import { subjectOf, type Token } from "../element/credentials.js";
 import type { ReceivedWhisper } from "../messaging/whispers.js";
-import { State, useValue } from "./state.js";
+import { Mute } from "./mute.js";
+import { useValue } from "./state.js";
 import { Store, type ConnectionStatus } from "./store.js";
 
 export interface HubbubProviderProps {
@@ -33,7 +34,7 @@ export function HubbubProvider({ url, tokenUrl, name, options, children, ...rest
   const token = useMemo(() => given ?? (tokenUrl ? tokenFrom(tokenUrl) : undefined), [given, tokenUrl]);
   const subject = typeof token === "function" ? tokenUrl : subjectOf(token);
   const [userChanges, setUserChanges] = useState(0);
-  const [muted] = useState(() => new State(false));
+  const [muted] = useState(() => new Mute());
   const store = useMemo(() => {
     const defaults = { exclusive: true, muteAfterAbsence: true };
     return new Store({ ...defaults, ...options, url, ...(name && { name }), ...(token && { token }) }, muted);

@@ -74,6 +74,7 @@ export class Store extends Client {
 
   override async join(name: string, options?: JoinOptions): Promise<Room> {
     if (!this.#started) throw notConnected();
+    if (options?.muted) this.muted.set(true);
     const room = await super.join(name, { ...options, ...(this.muted.get() && { muted: true }) });
     if (room !== this.room || room === this.currentRoom.get()) return room;
     if (this.muted.get() && !room.muted) room.setMuted(true).catch(() => undefined); // muted during the join
