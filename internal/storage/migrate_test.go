@@ -92,7 +92,8 @@ func TestMigrationKeepsRoomsWithoutTitles(t *testing.T) {
 		require.Equal(t, []roomdb.Room{want}, allRooms(t, db))
 		var unlisted string // the room whose invitations were not stored
 		require.NoError(t, db.Read(t.Context(), func(q storage.Querier) error {
-			return q.QueryRowContext(t.Context(), `SELECT room FROM grants WHERE id = '*' AND revoked_at = 0`).Scan(&unlisted)
+			return q.QueryRowContext(t.Context(), `SELECT room FROM grants WHERE id = '*' AND revoked_at = 0`).
+				Scan(&unlisted)
 		}))
 		require.Equal(t, want.Name, unlisted)
 		want.Title = "Reading room"
