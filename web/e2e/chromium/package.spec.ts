@@ -104,7 +104,9 @@ test.describe("the React example", () => {
       filter: (path) => !["node_modules", "vite.config.js"].includes(basename(path)),
     });
     await run("npm", ["install", "--no-save", "--no-audit", "--no-fund", "--prefer-offline", tarball], { cwd });
-    await run("npm", ["run", "build"], { cwd });
+    await run("npm", ["run", "build"], { cwd }).catch((cause: { stdout: string }) => {
+      throw new Error(`the example does not build: ${cause.stdout}`, { cause }); // tsc reports on stdout
+    });
     const key = `${API_KEY.id}:${API_KEY.secret}`;
     server = await Server.start({ flags: ["--origin=*", `--api-key=${key}`] });
     // The development server: only there does StrictMode repeat effects, and Vite 7 lose the worker's file.
