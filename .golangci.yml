@@ -105,10 +105,10 @@ linters:
             - {pkg: os$, desc: "this package does no I/O"}
             - {pkg: log, desc: "this package does no I/O"}
         redis:
-          files: ["!${base-path}/{cluster/redisconn,server/redisstore,test/redis}/**.go"]
+          files: ["!${base-path}/{cluster/redisconn,server/redisstore,test/helpers/redis}/**.go"]
           deny: [{pkg: github.com/redis/go-redis, desc: "only adapters import it; declare an interface"}]
         quic:
-          files: ["!${base-path}/{cluster/link,test/simnet}/**.go"]
+          files: ["!${base-path}/{cluster/link,test/helpers/simnet}/**.go"]
           deny: [{pkg: github.com/quic-go, desc: "only adapters import it; use cluster/rpc"}]
         sip:
           files: ["!${base-path}/service/media/phone/trunk/**.go"]
@@ -117,7 +117,7 @@ linters:
           files: ["${base-path}/{service,signaling,api}/**_test.go"]
           deny:
             - {pkg: hubbub/server$, desc: "tests that need the whole server belong in test/protocol"}
-            - {pkg: hubbub/test/inprocess, desc: "tests that need the whole server belong in test/protocol"}
+            - {pkg: hubbub/test/helpers/inprocess, desc: "tests that need the whole server belong in test/protocol"}
         libraries:
           files: ["$all"]
           deny:

@@ -191,12 +191,12 @@ test-model: build ## Tests: Search generated steps for an unnamed listener; MODE
 
 .PHONY: e2e
 e2e: build ## Tests: Quick Chromium tests; E2E='-g mute' for some, ALL=yes for all
-	go build -o bin/test/encryptedecho ./test/encryptedecho
+	go build -o bin/test/helpers/encryptedecho ./test/helpers/encryptedecho
 	cd web/e2e && npm run chromium -- $(if $(ALL),,--project=page) $(or $(E2E),$(if $(ALL),,--grep=@quick))
 
 .PHONY: e2e-firefox
 e2e-firefox: build ## Tests: Firefox tests, in a network namespace (root or sudo)
-	go build -o bin/test/authority ./test/acme/authority
+	go build -o bin/test/authority ./test/helpers/acme/authority
 	cd web/e2e && ../../scripts/in-network-namespace ../../scripts/with-null-audio npm run firefox -- $(E2E_FIREFOX)
 
 .PHONY: e2e-webkit
@@ -296,7 +296,7 @@ bench-figures: ## Benchmarks: Measure the server figures of cmd/bench/measuremen
 
 .PHONY: firewalls
 firewalls: build ## Benchmarks: Measure the time to first audio behind three firewalls, in Chromium and Firefox
-	go build -o bin/test/authority ./test/acme/authority
+	go build -o bin/test/authority ./test/helpers/acme/authority
 	cd web/e2e && ../../scripts/in-network-namespace ../../scripts/with-null-audio npx vitest run --config vitest.firewalls.config.ts
 
 .PHONY: bench-build

@@ -15,9 +15,9 @@ import (
 	"hubbub/cluster"
 	"hubbub/cluster/node"
 	"hubbub/cluster/rpc"
-	"hubbub/test/gossip"
-	"hubbub/test/simnet"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/gossip"
+	"hubbub/test/helpers/simnet"
+	"hubbub/test/helpers/wait"
 )
 
 type fresh string

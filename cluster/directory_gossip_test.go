@@ -12,8 +12,8 @@ import (
 
 	"hubbub/cluster/node"
 	"hubbub/cluster/ownership"
-	"hubbub/test/metricstest"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/metricstest"
+	"hubbub/test/helpers/wait"
 )
 
 func TestDirectoryEnforcesMaxClaims(t *testing.T) {

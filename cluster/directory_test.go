@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/cluster/node"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 // concurrently calls f on all nodes at the same time. All must get the same claim, and only its owner may hold the

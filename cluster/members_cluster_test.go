@@ -14,8 +14,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/cluster/node"
-	"hubbub/test/simnet"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/simnet"
+	"hubbub/test/helpers/wait"
 )
 
 // testNet is an in-process cluster whose nodes make requests by direct calls. They gossip over loopback sockets, where

@@ -10,8 +10,8 @@ import (
 	"github.com/hashicorp/memberlist"
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/simnet"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/simnet"
+	"hubbub/test/helpers/wait"
 )
 
 // distantNetwork makes the round trip of gossip packets longer than probeTimeout.

@@ -18,7 +18,7 @@ import (
 	"pgregory.net/rapid"
 
 	"hubbub/cluster/node"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 func TestMembersJoinAndLeave(t *testing.T) { inBubble(t, membersJoinAndLeave) }

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"hubbub/test/prose"
+	"hubbub/test/helpers/prose"
 )
 
 // dictionaries matches the files with the English texts of the web app and of <hubbub-room>.

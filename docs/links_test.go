@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"hubbub/test/prose"
+	"hubbub/test/helpers/prose"
 )
 
 // forwarded are the former paths of pages that released files name, with the page that each forwards to.

@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/prose"
+	"hubbub/test/helpers/prose"
 )
 
 var (

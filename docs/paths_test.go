@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"hubbub/test/prose"
+	"hubbub/test/helpers/prose"
 )
 
 var (
@@ -65,7 +65,7 @@ func TestNamedPathsExist(t *testing.T) {
 		return faults
 	})
 	check.Try(t, "CONTRIBUTING.md", prose.Examples{
-		"`cmd/hubbub/` `./test/prose` `test/prose.Page` `hubbub/main.go` `cmd/*/main.go` `cmd/NAME` `and/or`": "",
+		"`cmd/hubbub/` `./test/sizes` `internal/task.Group` `hubbub/main.go` `cmd/*/main.go` `cmd/NAME` `and/or`": "",
 
 		"`signaling/outward`": "signaling/outward",
 		"`hearsay.go`":        "hearsay.go",

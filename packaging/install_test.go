@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/logcapture"
+	"hubbub/test/helpers/logcapture"
 )
 
 const unitPath = "lib/systemd/system/hubbub.service"

@@ -7,8 +7,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/loopback"
-	"hubbub/test/media"
+	"hubbub/test/helpers/loopback"
+	"hubbub/test/helpers/media"
 )
 
 // The NAT address is advertised, but the socket binds the wildcard address, so a local client can use 127.0.0.1.

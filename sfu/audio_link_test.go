@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/media"
+	"hubbub/test/helpers/media"
 )
 
 const testRED = 63

@@ -13,8 +13,8 @@ import (
 
 	"hubbub/sfu/metrics"
 	"hubbub/sfu/track"
-	"hubbub/test/media"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/media"
+	"hubbub/test/helpers/wait"
 )
 
 func TestSilentSourcesAreNotForwarded(t *testing.T) {

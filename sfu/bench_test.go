@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 // BenchmarkForwardOnWire counts allocations, which must be zero, from a real socket through decryption, routing and

@@ -18,8 +18,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/sfu/metrics"
-	"hubbub/test/media"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/media"
+	"hubbub/test/helpers/wait"
 )
 
 // newTestSFU returns an SFU on free ports, on 127.0.0.1 by default.

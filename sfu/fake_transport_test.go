@@ -14,7 +14,7 @@ import (
 
 	"hubbub/sfu/transport"
 	"hubbub/sfu/worker"
-	"hubbub/test/media"
+	"hubbub/test/helpers/media"
 )
 
 // fakeTransport connects immediately and records outgoing packets.

@@ -10,7 +10,7 @@ import (
 	"github.com/pion/rtp"
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 // Three speakers send bursts to sixty listeners across all workers. Every packet arrives once, in order, in one stream

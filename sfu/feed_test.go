@@ -9,7 +9,7 @@ import (
 
 	"hubbub/sfu/codec"
 	"hubbub/sfu/mix"
-	"hubbub/test/tone"
+	"hubbub/test/helpers/tone"
 )
 
 func TestClipsAreNotMixedForParticipants(t *testing.T) {

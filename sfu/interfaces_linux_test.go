@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
-	"hubbub/test/media"
+	"hubbub/test/helpers/media"
 )
 
 // A server started before its network advertises addresses as they appear and drops those that disappear.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"hubbub/test/goroutines"
+	"hubbub/test/helpers/goroutines"
 )
 
 // TestMain fails if tests leak goroutines.

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/sfu/opus"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 // voice20 is the first byte of an Opus packet with one frame of 20 ms.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"hubbub/test/metricstest"
+	"hubbub/test/helpers/metricstest"
 )
 
 func requireMetrics(t *testing.T, s *SFU, want map[string]float64) {

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 // nat simulates a home router's NAT for one client.

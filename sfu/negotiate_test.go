@@ -17,8 +17,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/sfu/sdp"
-	"hubbub/test/media"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/media"
+	"hubbub/test/helpers/wait"
 )
 
 func TestRenegotiationKeepsSlotsAndSources(t *testing.T) {

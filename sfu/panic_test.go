@@ -14,8 +14,8 @@ import (
 
 	"hubbub/sfu/transport"
 	"hubbub/sfu/worker"
-	"hubbub/test/logcapture"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/logcapture"
+	"hubbub/test/helpers/wait"
 )
 
 // fragileTransport panics on sending audio once broken.

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/sfu/metrics"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 // contest returns a room where two microphones compete for a listener's one slot. heard has the listener's packets.

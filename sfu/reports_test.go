@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/sfu/metrics"
-	"hubbub/test/metricstest"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/metricstest"
+	"hubbub/test/helpers/wait"
 )
 
 // Sender reports cover active slots; receiver reports go to publishers.

@@ -16,8 +16,8 @@ import (
 	"hubbub/sfu/mix"
 	"hubbub/sfu/opus"
 	"hubbub/sfu/track"
-	"hubbub/test/tone"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/tone"
+	"hubbub/test/helpers/wait"
 )
 
 // hall is a room with two speakers and four listeners who accept the mix. Its clock advances only while they talk.

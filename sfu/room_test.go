@@ -18,8 +18,8 @@ import (
 	"hubbub/sfu/metrics"
 	"hubbub/sfu/track"
 	"hubbub/sfu/transport"
-	"hubbub/test/media"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/media"
+	"hubbub/test/helpers/wait"
 )
 
 func TestEightPeopleWithThreeSlots(t *testing.T) {

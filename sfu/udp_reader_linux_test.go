@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
-	"hubbub/test/logcapture"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/logcapture"
+	"hubbub/test/helpers/wait"
 )
 
 // Reading continues after socket errors, since every client on the port depends on it.

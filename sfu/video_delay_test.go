@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 // On a fast link, a frame leaves while the clock stands still and the scheduler does not run.

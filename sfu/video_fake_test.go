@@ -18,7 +18,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/sfu/track"
-	"hubbub/test/media"
+	"hubbub/test/helpers/media"
 )
 
 // Payload types, extension IDs and SSRCs used by videoOffer.

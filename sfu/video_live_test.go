@@ -21,7 +21,7 @@ import (
 	"hubbub/sfu/metrics"
 	"hubbub/sfu/track"
 	"hubbub/sfu/wire"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 // cameraClient stands in for a browser: a pion PeerConnection with a camera, video slots, and TWCC and NACK

@@ -13,7 +13,7 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/online"
 	"hubbub/room/live"
-	"hubbub/test/tasks"
+	"hubbub/test/helpers/tasks"
 )
 
 // breaker creates sessions that disconnect immediately.

@@ -14,7 +14,7 @@ import (
 	"hubbub/room"
 	"hubbub/room/live"
 	"hubbub/room/replica"
-	"hubbub/test/testaccess"
+	"hubbub/test/helpers/testaccess"
 )
 
 // movingSeat is in a room that cannot tell who its participant is.

@@ -11,7 +11,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/internal/policy"
-	"hubbub/test/testaccess"
+	"hubbub/test/helpers/testaccess"
 )
 
 func TestAccountIsNewForADayOrUntilThePauseEnds(t *testing.T) {

@@ -18,8 +18,8 @@ import (
 	"hubbub/cluster/node"
 	"hubbub/cluster/rpc"
 	"hubbub/internal/storage"
-	"hubbub/test/database"
-	"hubbub/test/tasks"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/tasks"
 )
 
 type grant struct{ Name, Secret string }

@@ -14,10 +14,10 @@ import (
 	"hubbub/cluster"
 	"hubbub/cluster/node"
 	"hubbub/cluster/rpc"
-	"hubbub/test/gossip"
-	"hubbub/test/simnet"
-	"hubbub/test/tasks"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/gossip"
+	"hubbub/test/helpers/simnet"
+	"hubbub/test/helpers/tasks"
+	"hubbub/test/helpers/wait"
 )
 
 // fakeLocator knows a fixed list of sessions.

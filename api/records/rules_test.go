@@ -9,7 +9,7 @@ import (
 
 	"hubbub/api/records"
 	"hubbub/internal/quota"
-	"hubbub/test/testrecords"
+	"hubbub/test/helpers/testrecords"
 )
 
 func TestWriteEnforcesRules(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/cluster/node"
-	"hubbub/test/metricstest"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/metricstest"
+	"hubbub/test/helpers/wait"
 )
 
 // The metrics must be consistent while there are two connections to one node.

@@ -11,7 +11,7 @@ import (
 
 	"hubbub/cluster/node"
 	"hubbub/cluster/rpc"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 func TestDatagramDelivery(t *testing.T) {

@@ -19,7 +19,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/cluster/node"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 // rejectAll fails the test if anything from another node gets through.

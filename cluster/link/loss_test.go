@@ -12,8 +12,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/cluster/node"
-	"hubbub/test/simnet"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/simnet"
+	"hubbub/test/helpers/wait"
 )
 
 // lost records the calls of Config.ConnectionLost.

@@ -15,8 +15,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/cluster/node"
-	"hubbub/test/goroutines"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/goroutines"
+	"hubbub/test/helpers/wait"
 )
 
 // TestMain fails if a Mesh leaks goroutines.

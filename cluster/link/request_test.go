@@ -14,7 +14,7 @@ import (
 
 	"hubbub/cluster/node"
 	"hubbub/cluster/rpc"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 func TestRequestRoundTrip(t *testing.T) {

@@ -16,7 +16,7 @@ import (
 
 	"hubbub/cluster/node"
 	"hubbub/cluster/rpc"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 // streamPair opens a stream from a to b and returns both its ends. The handler's end stays open until

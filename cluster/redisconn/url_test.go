@@ -10,7 +10,7 @@ import (
 
 	"hubbub/cluster/redisconn"
 	"hubbub/cluster/sharedstore"
-	"hubbub/test/redis"
+	"hubbub/test/helpers/redis"
 )
 
 func TestCheckURL(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/cluster/redisconn"
-	"hubbub/test/redis"
+	"hubbub/test/helpers/redis"
 )
 
 func TestValuesAreSharedByNodesWithTheSameKey(t *testing.T) {

@@ -1,7 +1,7 @@
 package main
 
 // exchange is what a route's Go types do not show: headers, statuses, media types and credentials.
-// test/contract compares it with every request that the tests make.
+// test/helpers/contract compares it with every request that the tests make.
 type exchange struct {
 	id         string // "": derived from the pattern
 	security   []schema

@@ -21,7 +21,7 @@ import (
 	"hubbub/internal/task"
 	"hubbub/sfu/codec"
 	"hubbub/signaling/client"
-	"hubbub/test/tone"
+	"hubbub/test/helpers/tone"
 )
 
 const (

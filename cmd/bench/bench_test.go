@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	patiently "hubbub/test/wait"
+	patiently "hubbub/test/helpers/wait"
 )
 
 func TestProcessCPUTime(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 
 	"hubbub/cmd/bench/floor"
 	"hubbub/cmd/internal/loadtest"
-	patiently "hubbub/test/wait"
+	patiently "hubbub/test/helpers/wait"
 )
 
 func TestParticipantsReceiveEachOtherThroughTheFloor(t *testing.T) {

@@ -22,7 +22,7 @@ import (
 	"hubbub/sfu/codec"
 	"hubbub/sfu/opus/oggopus"
 	"hubbub/signaling/client"
-	"hubbub/test/tone"
+	"hubbub/test/helpers/tone"
 )
 
 const (

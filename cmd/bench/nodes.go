@@ -6,7 +6,7 @@ import (
 	"context"
 	"slices"
 
-	"hubbub/test/process"
+	"hubbub/test/helpers/process"
 )
 
 // startNodes starts a cluster. The measured node gets its own core, and the others share the load generator's. Speakers

@@ -14,7 +14,7 @@ import (
 	"hubbub/internal/task"
 	"hubbub/sfu/codec"
 	"hubbub/sfu/codec/g711"
-	"hubbub/test/sipphone"
+	"hubbub/test/helpers/sipphone"
 )
 
 const (

@@ -21,7 +21,7 @@ import (
 
 	"hubbub/cmd/bench/floor"
 	"hubbub/cmd/internal/loadtest"
-	"hubbub/test/process"
+	"hubbub/test/helpers/process"
 )
 
 const startTimeout = 15 * time.Second

@@ -14,8 +14,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	external "hubbub/test/program"
-	"hubbub/test/wait"
+	external "hubbub/test/helpers/program"
+	"hubbub/test/helpers/wait"
 )
 
 var wine = flag.Bool("wine", false, "test the Windows build under Wine")

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	external "hubbub/test/program"
+	external "hubbub/test/helpers/program"
 )
 
 const (

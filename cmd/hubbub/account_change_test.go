@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/internal/storage"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 func TestAccountRequestsWithAndWithoutAServer(t *testing.T) {

@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/internal/storage"
-	"hubbub/test/database"
-	"hubbub/test/logcapture"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/logcapture"
 )
 
 // dataWithAccount returns the data folder of a stopped server that has an identity and an account.

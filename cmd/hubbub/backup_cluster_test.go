@@ -15,9 +15,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/database"
-	"hubbub/test/s3"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/s3"
+	"hubbub/test/helpers/wait"
 )
 
 // TestBackupMovesBetweenSetups restores a standalone server's backup into a cluster, and the cluster's scheduled backup

@@ -12,8 +12,8 @@ import (
 
 	"hubbub/internal/storage"
 	"hubbub/signaling/client"
-	"hubbub/test/database"
-	"hubbub/test/logcapture"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/logcapture"
 )
 
 // putFile adds an uploaded file to a server's data directory, and returns its path.

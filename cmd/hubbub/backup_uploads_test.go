@@ -18,8 +18,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/s3"
-	"hubbub/test/testclient"
+	"hubbub/test/helpers/s3"
+	"hubbub/test/helpers/testclient"
 )
 
 func TestEmojiAndSoundsSurviveRestore(t *testing.T) {

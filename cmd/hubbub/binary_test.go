@@ -16,11 +16,11 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/logcapture"
-	"hubbub/test/loopback"
-	"hubbub/test/process"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/logcapture"
+	"hubbub/test/helpers/loopback"
+	"hubbub/test/helpers/process"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 // aSecret has the minimum length of an API key secret.

@@ -14,8 +14,8 @@ import (
 	"hubbub/cmd/internal/settings"
 	"hubbub/internal/storage"
 	"hubbub/signaling/client"
-	"hubbub/test/database"
-	"hubbub/test/logcapture"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/logcapture"
 )
 
 func TestDatabaseWithoutTablesIsNoBackup(t *testing.T) {

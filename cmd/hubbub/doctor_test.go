@@ -15,10 +15,10 @@ import (
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/blob"
 	"hubbub/signaling/client"
-	"hubbub/test/database"
-	"hubbub/test/s3"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/s3"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 // findingsOf returns the codes of the findings that remain, except those about this machine's disk.

@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/cmd/internal/settings"
-	"hubbub/test/prose"
+	"hubbub/test/helpers/prose"
 )
 
 var update = flag.Bool("update", false, "write the tables of flags and metrics in docs/ instead of comparing them")

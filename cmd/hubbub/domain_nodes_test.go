@@ -13,10 +13,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/acme"
-	"hubbub/test/loopback"
-	"hubbub/test/redis"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/acme"
+	"hubbub/test/helpers/loopback"
+	"hubbub/test/helpers/redis"
+	"hubbub/test/helpers/wait"
 )
 
 // balancer is a round-robin TCP load balancer that skips nodes that are not listening yet.

@@ -21,9 +21,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/acme"
-	"hubbub/test/loopback"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/acme"
+	"hubbub/test/helpers/loopback"
+	"hubbub/test/helpers/wait"
 )
 
 const domain = "voice.example.org"

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/cmd/internal/settings"
-	"hubbub/test/prose"
+	"hubbub/test/helpers/prose"
 )
 
 var (

@@ -13,8 +13,8 @@ import (
 
 	"hubbub/internal/storage"
 	"hubbub/signaling/client"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 // smallDisk mounts an empty file system, and returns a function that fills it and one that frees it again.

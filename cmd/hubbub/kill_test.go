@@ -15,9 +15,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/database"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 var kills = flag.Int("kills", 12, "how often TestAcknowledgedMessageSurvivesKill kills for each kind of database")

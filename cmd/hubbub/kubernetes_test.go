@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/cmd/internal/settings"
-	"hubbub/test/logcapture"
+	"hubbub/test/helpers/logcapture"
 )
 
 // TestKubernetesBaseMatchesTheServer gives the pod's environment to the server's parser, and compares the resulting

@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/cmd/internal/loadtest"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 // reportOf parses the output of `hubbub loadtest --json`.

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/cmd/internal/settings"
-	"hubbub/test/program"
+	"hubbub/test/helpers/program"
 )
 
 // tool runs a third-party program in a folder and returns its output.

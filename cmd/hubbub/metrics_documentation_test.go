@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/prose"
+	"hubbub/test/helpers/prose"
 )
 
 var (

@@ -22,10 +22,10 @@ import (
 	"hubbub/cmd/internal/locate"
 	"hubbub/internal/storage"
 	"hubbub/signaling/client"
-	"hubbub/test/database"
-	"hubbub/test/s3"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/s3"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 // fingerprints returns the hash of every file in a folder, except the mark of a migration.

@@ -9,9 +9,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/database"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 // TestServiceContinuesDuringDatabaseOutage joins, talks and chats while the database is down and while it hangs.

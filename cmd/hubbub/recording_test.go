@@ -13,11 +13,11 @@ import (
 
 	"hubbub/internal/storage"
 	"hubbub/signaling/client"
-	"hubbub/test/database"
-	"hubbub/test/process"
-	"hubbub/test/s3"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/process"
+	"hubbub/test/helpers/s3"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 // TestRecordingSurvivesServerLoss kills a server during a recording. The next server finalizes it from the data already

@@ -15,8 +15,8 @@ import (
 
 	"hubbub/cmd/internal/locate"
 	"hubbub/signaling/client"
-	"hubbub/test/logcapture"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/logcapture"
+	"hubbub/test/helpers/wait"
 )
 
 // validKeys returns which of the API keys "old" and "new" the server accepts.

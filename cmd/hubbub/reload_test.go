@@ -16,9 +16,9 @@ import (
 
 	"hubbub/cmd/internal/settings"
 	"hubbub/signaling/client"
-	"hubbub/test/logcapture"
-	"hubbub/test/sipphone"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/logcapture"
+	"hubbub/test/helpers/sipphone"
+	"hubbub/test/helpers/wait"
 )
 
 // sendSIGHUP sends SIGHUP and waits until the reload result has been logged n times.

@@ -17,8 +17,8 @@ import (
 	"hubbub/cmd/internal/locate"
 	"hubbub/cmd/internal/settings"
 	"hubbub/internal/storage"
-	"hubbub/test/database"
-	"hubbub/test/logcapture"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/logcapture"
 )
 
 func TestRestorePrefersOwnBackups(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/api/spec"
-	"hubbub/test/prose"
+	"hubbub/test/helpers/prose"
 )
 
 var (

@@ -14,7 +14,7 @@ import (
 
 	"hubbub/cmd/internal/settings"
 	"hubbub/sfu"
-	"hubbub/test/media"
+	"hubbub/test/helpers/media"
 )
 
 // A DNS change updates the media address and is logged once. A resolver failure changes nothing.

@@ -15,7 +15,7 @@ import (
 
 	"hubbub/cmd/internal/locate"
 	"hubbub/cmd/internal/settings"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 // TestEveryCommandLocatesItsServer fails for a new command until it embeds folderFlags or is listed here.

@@ -15,7 +15,7 @@ import (
 	"github.com/creack/pty"
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 // terminal is a process running in a pseudo-terminal.

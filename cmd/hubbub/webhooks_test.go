@@ -19,9 +19,9 @@ import (
 
 	"hubbub/internal/storage"
 	"hubbub/signaling/client"
-	"hubbub/test/database"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 // hook is a webhook receiver that records accepted events.

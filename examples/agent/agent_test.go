@@ -10,10 +10,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/botserver"
-	"hubbub/test/program"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/botserver"
+	"hubbub/test/helpers/program"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 // wantRepeated says a tone and pauses until it comes back. A busy machine can spoil a turn.

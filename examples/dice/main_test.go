@@ -7,8 +7,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/botserver"
-	"hubbub/test/testclient"
+	"hubbub/test/helpers/botserver"
+	"hubbub/test/helpers/testclient"
 )
 
 func TestExampleRollsDice(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 // One network queues all that it may, while another sends occasional requests.

@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/internal/storage"
-	"hubbub/test/database"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/wait"
 )
 
 // createDatabase runs statements that create the database name, and returns its location.

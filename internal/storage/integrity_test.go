@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 // TestIntegrityCheckWithAnyPlan has PostgreSQL filter the tables of all schemas before it joins them with their schema,

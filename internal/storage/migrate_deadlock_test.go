@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/internal/storage"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 // The writes of a running node lock tables in another order than a migration. A trigger stands in for them, because

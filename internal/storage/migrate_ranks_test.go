@@ -9,7 +9,7 @@ import (
 	"hubbub/internal/policy"
 	"hubbub/internal/storage"
 	"hubbub/service/voice/roomcatalog/roomdb"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 func TestMigrationRanksBansAndLeavesRolesWithoutIssuers(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 	"hubbub/service/chat/conversation/postdb"
 	"hubbub/service/user/accounts/accountdb"
 	"hubbub/service/voice/roomcatalog/roomdb"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 // withOldSchema runs a test on each kind of database, migrated up to version.

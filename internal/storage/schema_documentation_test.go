@@ -8,8 +8,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/internal/storage"
-	"hubbub/test/database"
-	"hubbub/test/logcapture"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/logcapture"
 )
 
 // TestSchemaPageNamesEveryTable compares the tables in the manual with those of a migrated database.

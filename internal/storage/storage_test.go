@@ -9,8 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/internal/storage"
-	"hubbub/test/database"
-	"hubbub/test/metricstest"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/metricstest"
 )
 
 func TestWriteAndRead(t *testing.T) {

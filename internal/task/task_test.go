@@ -4,7 +4,7 @@ import (
 	"runtime"
 	"testing"
 
-	"hubbub/test/tasks"
+	"hubbub/test/helpers/tasks"
 )
 
 // Go may be called while Wait is running. A plain sync.WaitGroup forbids that once its counter is zero: it would panic,

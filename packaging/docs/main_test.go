@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/logcapture"
-	"hubbub/test/prose"
+	"hubbub/test/helpers/logcapture"
+	"hubbub/test/helpers/prose"
 )
 
 func TestShippedDocsHaveNoBrokenLinksOrTests(t *testing.T) {

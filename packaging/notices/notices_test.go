@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/logcapture"
+	"hubbub/test/helpers/logcapture"
 )
 
 const (

@@ -14,7 +14,7 @@ import (
 	"pgregory.net/rapid"
 
 	"hubbub/room"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 // A snapshot of any version plus the later batches yields the current room.

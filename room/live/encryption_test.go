@@ -11,7 +11,7 @@ import (
 	"hubbub/internal/quota"
 	"hubbub/room"
 	"hubbub/room/replica"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 func joinWithKey(t *testing.T, rooms *Rooms, user, keyID string) (c *testClient, id string, err error) {

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/room"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 // The room is moderated from its owner, from a follower and from a node without a replica.

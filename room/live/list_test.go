@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/room/occupancy"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 func TestOccupancySpansNodes(t *testing.T) {

@@ -16,9 +16,9 @@ import (
 	"hubbub/room/replica"
 	"hubbub/room/replication"
 	"hubbub/sfu"
-	"hubbub/test/gossip"
-	"hubbub/test/simnet"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/gossip"
+	"hubbub/test/helpers/simnet"
+	"hubbub/test/helpers/wait"
 )
 
 // testCluster holds the state that a test's nodes share.

@@ -14,7 +14,7 @@ import (
 
 	"hubbub/room"
 	"hubbub/room/replica"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 func (c *testClient) moderate(t *testing.T, action room.Action, target string) (receipt Receipt) {

@@ -23,7 +23,7 @@ import (
 	"hubbub/internal/task"
 	"hubbub/room"
 	"hubbub/sfu"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 // textEncoder encodes frames as readable text.

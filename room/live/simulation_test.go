@@ -18,8 +18,8 @@ import (
 	"hubbub/internal/task"
 	"hubbub/room"
 	"hubbub/room/replica"
-	"hubbub/test/gossip"
-	"hubbub/test/roomsim"
+	"hubbub/test/helpers/gossip"
+	"hubbub/test/helpers/roomsim"
 )
 
 var (

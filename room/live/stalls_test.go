@@ -8,7 +8,7 @@ import (
 
 	"hubbub/room"
 	"hubbub/room/replica"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 // stall reports a user of the room "tea" as stalled, once no node checks that room's media any more.

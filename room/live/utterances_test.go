@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 // captionCluster has a room with its owner node, a speaker's node, and a reader on a third.

@@ -14,7 +14,7 @@ import (
 	"hubbub/cluster/ownership"
 	"hubbub/room"
 	"hubbub/room/replica"
-	"hubbub/test/roomsim"
+	"hubbub/test/helpers/roomsim"
 )
 
 const roomName = "tea"

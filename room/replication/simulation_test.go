@@ -13,7 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/roomsim"
+	"hubbub/test/helpers/roomsim"
 )
 
 var (

@@ -10,9 +10,9 @@ import (
 	"hubbub/cluster/redisconn"
 	"hubbub/cluster/sharedstore"
 	"hubbub/service/voice/call"
-	"hubbub/test/callsuite"
-	"hubbub/test/redis"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/callsuite"
+	"hubbub/test/helpers/redis"
+	"hubbub/test/helpers/wait"
 )
 
 func TestRedisCalls(t *testing.T) {

@@ -17,8 +17,8 @@ import (
 	"hubbub/cluster/sharedstore"
 	"hubbub/service/chat/whisper"
 	"hubbub/service/voice/call"
-	"hubbub/test/inboxsuite"
-	"hubbub/test/redis"
+	"hubbub/test/helpers/inboxsuite"
+	"hubbub/test/helpers/redis"
 )
 
 // inOnePartition puts all users in one partition, so that a few whispers fill it.

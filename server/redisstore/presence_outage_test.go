@@ -17,9 +17,9 @@ import (
 	"hubbub/cluster/node"
 	"hubbub/cluster/redisconn"
 	"hubbub/cluster/sharedstore"
-	"hubbub/test/goroutines"
-	"hubbub/test/redis"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/goroutines"
+	"hubbub/test/helpers/redis"
+	"hubbub/test/helpers/wait"
 )
 
 // recorder captures log messages at info level and above.

@@ -16,7 +16,7 @@ import (
 	"hubbub/api/online"
 	"hubbub/cluster/node"
 	"hubbub/cluster/redisconn"
-	"hubbub/test/redis"
+	"hubbub/test/helpers/redis"
 )
 
 // presenceModel is the expected presence state of three nodes.

@@ -15,8 +15,8 @@ import (
 	"hubbub/api/online"
 	"hubbub/cluster/node"
 	"hubbub/cluster/redisconn"
-	"hubbub/test/redis"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/redis"
+	"hubbub/test/helpers/wait"
 )
 
 // self returns a node with a fixed boot ID.

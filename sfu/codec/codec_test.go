@@ -16,8 +16,8 @@ import (
 
 	"hubbub/sfu/codec"
 	"hubbub/sfu/opus/oggopus"
-	"hubbub/test/program"
-	"hubbub/test/tone"
+	"hubbub/test/helpers/program"
+	"hubbub/test/helpers/tone"
 )
 
 // preSkip is the number of samples that opusdec drops from the start of our files and of opusenc's.

@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/sfu/codec"
-	"hubbub/test/tone"
+	"hubbub/test/helpers/tone"
 )
 
 func TestMonoEncoderIsHeardAtFullRate(t *testing.T) {

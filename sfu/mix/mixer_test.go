@@ -11,7 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"hubbub/sfu/codec"
-	"hubbub/test/tone"
+	"hubbub/test/helpers/tone"
 )
 
 // countingDecoder decodes a packet to its second byte, and a concealed frame to -1, or -2 with FEC.

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/sfu/codec"
-	"hubbub/test/tone"
+	"hubbub/test/helpers/tone"
 )
 
 // loudPacket decodes to 26,000 times full scale.

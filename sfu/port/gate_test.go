@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/sfu/metrics"
-	"hubbub/test/media"
+	"hubbub/test/helpers/media"
 )
 
 func TestGate(t *testing.T) {

@@ -16,7 +16,7 @@ import (
 	"golang.org/x/sys/unix"
 	"pgregory.net/rapid"
 
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 // mailbox is a receiving socket.

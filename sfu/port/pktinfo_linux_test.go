@@ -13,8 +13,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/sfu/metrics"
-	"hubbub/test/media"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/media"
+	"hubbub/test/helpers/wait"
 )
 
 // Replies come from the request's destination address, even if the route prefers another source, and with GSO.

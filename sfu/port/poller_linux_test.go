@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 func newTestPoller(t *testing.T) (*poller, net.Conn) {

@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/sfu/track"
-	"hubbub/test/media"
+	"hubbub/test/helpers/media"
 )
 
 func TestBadOffers(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/media"
+	"hubbub/test/helpers/media"
 )
 
 // aiortc looks for candidates in a transport's last m-line. Each m-line repeats only the first few, to bound the

@@ -17,7 +17,7 @@ import (
 	"hubbub/sfu/track"
 	"hubbub/sfu/transport"
 	"hubbub/sfu/wire"
-	"hubbub/test/media"
+	"hubbub/test/helpers/media"
 )
 
 // readDescription reads a session description of testdata.

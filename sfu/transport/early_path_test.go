@@ -7,8 +7,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/sfu/port"
-	"hubbub/test/media"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/media"
+	"hubbub/test/helpers/wait"
 )
 
 // openFFmpeg opens a transport for a client whose offer is FFmpeg's.

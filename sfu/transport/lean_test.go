@@ -12,8 +12,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/sfu/port"
-	"hubbub/test/media"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/media"
+	"hubbub/test/helpers/wait"
 )
 
 func sendOne(t *lean) error {

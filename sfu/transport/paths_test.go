@@ -11,7 +11,7 @@ import (
 
 	"hubbub/sfu/metrics"
 	"hubbub/sfu/port"
-	"hubbub/test/media"
+	"hubbub/test/helpers/media"
 )
 
 // sentChecks is a socket that records what is sent.

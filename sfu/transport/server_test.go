@@ -12,8 +12,8 @@ import (
 
 	"hubbub/sfu/metrics"
 	"hubbub/sfu/port"
-	"hubbub/test/media"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/media"
+	"hubbub/test/helpers/wait"
 )
 
 // testServer is a port with transports and an adjustable clock.

@@ -13,8 +13,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/sfu/port"
-	"hubbub/test/media"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/media"
+	"hubbub/test/helpers/wait"
 )
 
 // awaitDTLSAway waits until a transport has released its DTLS connection.

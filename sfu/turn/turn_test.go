@@ -17,8 +17,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/internal/quota"
-	"hubbub/test/goroutines"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/goroutines"
+	"hubbub/test/helpers/wait"
 )
 
 func TestMain(m *testing.M) { goroutines.Main(m) }

@@ -14,8 +14,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/goroutines"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/goroutines"
+	"hubbub/test/helpers/wait"
 )
 
 func TestMain(m *testing.M) { goroutines.Main(m) }

@@ -15,7 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client/vp8"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 // newPeer creates a PeerConnection with local candidates only.

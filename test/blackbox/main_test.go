@@ -16,7 +16,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/process"
+	"hubbub/test/helpers/process"
 )
 
 // built builds the server under test, when the first test needs it, and returns its path.

@@ -18,8 +18,8 @@ import (
 
 	"hubbub/signaling/client"
 	"hubbub/signaling/client/vp8"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 // narrowLink limits downstream throughput in bytes per second. Excess data queues in TCP buffers, as at a router.

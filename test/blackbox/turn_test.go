@@ -9,8 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 // TestTURNOnlyClientsReceiveAudio has two clients limited to TCP on one port and one with direct connectivity.

@@ -12,8 +12,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/process"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/process"
+	"hubbub/test/helpers/wait"
 )
 
 // codeBlock matches a fenced block, and the instruction to save it if there is one.

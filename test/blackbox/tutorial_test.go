@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/testclient"
+	"hubbub/test/helpers/testclient"
 )
 
 // TestIntegrationTutorial runs the commands and programs of docs/integrate/tutorial.md, with only their ports replaced.

@@ -9,8 +9,8 @@ import (
 
 	"hubbub/signaling/client"
 	"hubbub/signaling/client/vp8"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 func TestNegotiateAddsVideo(t *testing.T) {

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"hubbub/test/accessmatrix"
-	"hubbub/test/testclient"
+	"hubbub/test/helpers/accessmatrix"
+	"hubbub/test/helpers/testclient"
 )
 
 // caller is a kind of user whose rights are recorded.

@@ -15,9 +15,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/api/wire"
-	"hubbub/test/process"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/process"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 // binary is the program that is probed.

@@ -13,7 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/process"
+	"hubbub/test/helpers/process"
 )
 
 var recordAs = flag.String("record", "", "write the results of HUBBUB_BLACKBOX_BINARY as the record of this `release`")

@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 // configurations are YAML files, with "; " for a line break. SERVICE is the address of the stand-in service. Releases

@@ -9,7 +9,7 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"hubbub/signaling/client"
-	"hubbub/test/testclient"
+	"hubbub/test/helpers/testclient"
 )
 
 // probeTokens connects with access tokens that differ from an ordinary one in a claim. nil omits it.

@@ -8,7 +8,7 @@ import (
 
 	"hubbub/internal/storage"
 	"hubbub/signaling/client"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 const invitations = 1000

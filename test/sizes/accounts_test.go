@@ -9,7 +9,7 @@ import (
 
 	"hubbub/internal/storage"
 	"hubbub/signaling/client"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 // BenchmarkAccounts measures many accounts that follow one room, a tenth of them connected.

@@ -9,8 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/database"
-	"hubbub/test/s3"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/s3"
 )
 
 // BenchmarkBackup measures backup, restore and doctor on a server with one file of 10 kB per hundred messages: with

@@ -15,8 +15,8 @@ import (
 	"hubbub/internal/storage"
 	"hubbub/service/user/accounts/accountdb"
 	"hubbub/signaling/client"
-	"hubbub/test/database"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/wait"
 )
 
 const (

@@ -14,7 +14,7 @@ import (
 	"hubbub/internal/storage/person"
 	"hubbub/service/chat/conversation/postdb"
 	"hubbub/signaling/client"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 // BenchmarkFiles measures the export of a user with many uploads.

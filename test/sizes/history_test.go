@@ -20,7 +20,7 @@ import (
 	"hubbub/internal/task"
 	"hubbub/service/chat/conversation/postdb"
 	"hubbub/signaling/client"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 // BenchmarkHistory measures a room with a long history, a tenth of it from one user.

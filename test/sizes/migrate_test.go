@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 // BenchmarkMigrate measures `hubbub migrate` to a PostgreSQL on this machine.

@@ -11,7 +11,7 @@ import (
 	"hubbub/internal/storage/person"
 	"hubbub/service/chat/conversation/postdb"
 	"hubbub/signaling/client"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 // BenchmarkRaid measures the ban of 100 accounts with 10,000 messages, a tenth of which mention a connected member.

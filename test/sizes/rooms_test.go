@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 // crowd puts two clients in each room, all subscribed to the room list. notified counts their notifications.

@@ -27,8 +27,8 @@ import (
 	"hubbub/service/user/accounts/accountdb"
 	"hubbub/service/user/signin/password"
 	"hubbub/signaling/client"
-	"hubbub/test/process"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/process"
+	"hubbub/test/helpers/wait"
 )
 
 var (

@@ -17,8 +17,8 @@ import (
 
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/blob"
-	"hubbub/test/database"
-	"hubbub/test/logcapture"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/logcapture"
 )
 
 // TestOnlyFiledbStoresBlobs keeps [ListUploads] complete: a blob stored elsewhere would be in no backup.

@@ -14,7 +14,7 @@ import (
 
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/blob"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 // site is a server's data, with its database open.

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 // restoreElsewhere restores the newest backup to an empty machine that has the same --backups.

@@ -22,8 +22,8 @@ import (
 
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/transfer"
-	"hubbub/test/database"
-	"hubbub/test/s3"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/s3"
 )
 
 // jobVariable makes the test binary run one job, during which it is killed.

@@ -14,8 +14,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/internal/storage/blob"
-	"hubbub/test/database"
-	"hubbub/test/logcapture"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/logcapture"
 )
 
 // scheduled is a server with one upload. Virtual time starts on 2000-01-01.

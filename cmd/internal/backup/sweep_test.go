@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/s3"
+	"hubbub/test/helpers/s3"
 )
 
 func TestBucketKeepsUploadsOfBackupWithoutManifest(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"hubbub/internal/storage"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 func TestServerThatCannotWriteIsReported(t *testing.T) {

@@ -8,8 +8,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/process"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/process"
+	"hubbub/test/helpers/wait"
 )
 
 // Speakers on one node are heard on all three, in merged packets too, and each node is reported

@@ -5,8 +5,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/process"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/process"
+	"hubbub/test/helpers/wait"
 )
 
 func TestLostConnectionsAreCounted(t *testing.T) {

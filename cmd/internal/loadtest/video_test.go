@@ -6,8 +6,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/process"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/process"
+	"hubbub/test/helpers/wait"
 )
 
 // The video exceeds the server's initial estimate, so it arrives steadily only if feedback and keyframe requests work.

@@ -12,7 +12,7 @@ import (
 
 	"hubbub/cmd/internal/settings"
 	"hubbub/internal/storage"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 const (

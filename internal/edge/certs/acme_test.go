@@ -15,9 +15,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/acme"
-	"hubbub/test/loopback"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/acme"
+	"hubbub/test/helpers/loopback"
+	"hubbub/test/helpers/wait"
 )
 
 // node is a server with an ACME certificate.

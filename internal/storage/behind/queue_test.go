@@ -17,7 +17,7 @@ import (
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/behind"
 	"hubbub/internal/task"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 var errRejected = errors.New("rejected")

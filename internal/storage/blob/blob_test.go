@@ -17,8 +17,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/internal/storage/blob"
-	"hubbub/test/loopback"
-	"hubbub/test/s3"
+	"hubbub/test/helpers/loopback"
+	"hubbub/test/helpers/s3"
 )
 
 // bucket starts the S3 server that the environment names, which ends with the test, and returns a

@@ -16,7 +16,7 @@ import (
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/transfer"
 	"hubbub/service/chat/conversation/postdb"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 // awkward has everything that COPY escapes.

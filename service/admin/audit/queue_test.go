@@ -11,7 +11,7 @@ import (
 	"hubbub/internal/storage/behind"
 	"hubbub/internal/task"
 	"hubbub/service/admin/audit/auditdb"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 func TestEntryCountsOmittedEventsOfItsClass(t *testing.T) {

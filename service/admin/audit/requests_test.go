@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/api/spec"
-	"hubbub/test/logcapture"
+	"hubbub/test/helpers/logcapture"
 )
 
 // TestAuditRulesMatchTheProtocol checks that each rule names a method and its params, and that its action is

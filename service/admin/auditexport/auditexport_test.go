@@ -12,7 +12,7 @@ import (
 
 	"hubbub/internal/storage"
 	"hubbub/service/admin/audit/auditdb"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 func TestCellsAreNeverFormulas(t *testing.T) {

@@ -14,9 +14,9 @@ import (
 	"hubbub/api/wire"
 	"hubbub/internal/storage"
 	"hubbub/service/user/directory"
-	"hubbub/test/database"
-	"hubbub/test/testaccess"
-	"hubbub/test/testrecords"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/testaccess"
+	"hubbub/test/helpers/testrecords"
 )
 
 // fakeDirectory has the connected users.

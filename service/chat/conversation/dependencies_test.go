@@ -17,8 +17,8 @@ import (
 	"hubbub/service/chat/conversation/postdb"
 	"hubbub/service/chat/whisper"
 	"hubbub/service/integration/webhook"
-	"hubbub/test/database"
-	"hubbub/test/tasks"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/tasks"
 )
 
 var errNotAdmitted = wire.Forbidden("not admitted")

@@ -18,9 +18,9 @@ import (
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/blob"
 	"hubbub/service/chat/files/filedb"
-	"hubbub/test/database"
-	"hubbub/test/tasks"
-	"hubbub/test/testaccess"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/tasks"
+	"hubbub/test/helpers/testaccess"
 )
 
 // fakeMixer concatenates the tracks.

@@ -12,7 +12,7 @@ import (
 	"hubbub/service/chat/conversation/postdb"
 	"hubbub/service/chat/push/pushdb"
 	"hubbub/service/user/privacy"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 // recipient fakes Conversations and Privacy for one user.

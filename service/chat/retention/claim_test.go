@@ -7,7 +7,7 @@ import (
 
 	"hubbub/internal/storage"
 	"hubbub/service/user/accounts/accountdb"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 func TestSweepIsClaimedOncePerPeriod(t *testing.T) {

@@ -6,8 +6,8 @@ import (
 
 	"hubbub/internal/storage"
 	"hubbub/service/chat/whisper"
-	"hubbub/test/database"
-	"hubbub/test/inboxsuite"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/inboxsuite"
 )
 
 func TestDatabaseInbox(t *testing.T) {

@@ -21,8 +21,8 @@ import (
 	"hubbub/cluster/rpc"
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
-	"hubbub/test/database"
-	"hubbub/test/tasks"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/tasks"
 )
 
 // fakeCluster connects nodes by function calls. It retries no broadcast before retryBroadcasts.

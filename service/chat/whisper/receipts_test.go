@@ -14,10 +14,10 @@ import (
 	"hubbub/cluster/node"
 	"hubbub/cluster/rpc"
 	"hubbub/internal/quota"
-	"hubbub/test/database"
-	"hubbub/test/gossip"
-	"hubbub/test/simnet"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/gossip"
+	"hubbub/test/helpers/simnet"
+	"hubbub/test/helpers/wait"
 )
 
 func TestAcknowledgementReleasesAllWaitingSenders(t *testing.T) {

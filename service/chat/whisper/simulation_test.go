@@ -19,7 +19,7 @@ import (
 	"hubbub/api/online"
 	"hubbub/cluster/node"
 	"hubbub/internal/quota"
-	"hubbub/test/simpeers"
+	"hubbub/test/helpers/simpeers"
 )
 
 var (

@@ -13,7 +13,7 @@ import (
 	"hubbub/internal/storage"
 	"hubbub/service/integration/webhook/webhookdb"
 	"hubbub/service/voice/call"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 // fakeCluster has one room, and records what Sync does with it.

@@ -17,7 +17,7 @@ import (
 	"hubbub/sfu/codec"
 	"hubbub/sfu/mix"
 	"hubbub/sfu/track"
-	"hubbub/test/tone"
+	"hubbub/test/helpers/tone"
 )
 
 func sine(frequency, amplitude float64, rate, millis int) []float32 {

@@ -18,7 +18,7 @@ import (
 	"hubbub/internal/storage"
 	"hubbub/room"
 	"hubbub/service/voice/roomcatalog/roomdb"
-	"hubbub/test/testaccess"
+	"hubbub/test/helpers/testaccess"
 )
 
 const (

@@ -22,7 +22,7 @@ import (
 	"hubbub/service/media/caption/utterance"
 	"hubbub/sfu"
 	"hubbub/sfu/codec"
-	"hubbub/test/fakestt"
+	"hubbub/test/helpers/fakestt"
 )
 
 // fakeTranscription records how utterances are resolved.

@@ -10,7 +10,7 @@ import (
 	"hubbub/service/media/caption/utterance"
 	"hubbub/sfu"
 	"hubbub/sfu/codec"
-	"hubbub/test/fakestt"
+	"hubbub/test/helpers/fakestt"
 )
 
 func TestVoiceFollowsTimestampsWithinRealTime(t *testing.T) {

@@ -15,7 +15,7 @@ import (
 	"hubbub/room"
 	"hubbub/room/live"
 	"hubbub/service/media/phone/telephony"
-	"hubbub/test/testaccess"
+	"hubbub/test/helpers/testaccess"
 )
 
 // fakeRooms is a room's state, by user ID.

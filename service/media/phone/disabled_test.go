@@ -13,7 +13,7 @@ import (
 	"hubbub/api/wire"
 	"hubbub/internal/policy"
 	"hubbub/room"
-	"hubbub/test/testaccess"
+	"hubbub/test/helpers/testaccess"
 )
 
 // fakeSeat is a session in the room "tea".

@@ -15,7 +15,7 @@ import (
 	"hubbub/internal/policy"
 	"hubbub/room"
 	"hubbub/service/voice/roomcatalog/roomdb"
-	"hubbub/test/testaccess"
+	"hubbub/test/helpers/testaccess"
 )
 
 // fakeSeat is a session in the room "tea".

@@ -15,7 +15,7 @@ import (
 	"hubbub/internal/storage/person"
 	"hubbub/service/chat/files/filedb"
 	"hubbub/service/media/recording/recorddb"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 // otherNode is a cluster with one other node.

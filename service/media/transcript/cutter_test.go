@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/service/media/caption/utterance"
-	"hubbub/test/fakestt"
+	"hubbub/test/helpers/fakestt"
 )
 
 func TestWithheldSpeechBecomesFewGaps(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 
 	"hubbub/internal/storage"
 	"hubbub/service/user/accounts/accountdb"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 func TestCommandRunsOnceAndNotWhenAbandoned(t *testing.T) {

@@ -17,7 +17,7 @@ import (
 	"hubbub/internal/storage"
 	"hubbub/room"
 	"hubbub/service/user/accounts/accountdb"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 // singleSession is a Sessions with one session, on the device "laptop".

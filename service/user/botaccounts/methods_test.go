@@ -9,7 +9,7 @@ import (
 
 	"hubbub/api/caller"
 	"hubbub/service/user/accounts/accountdb"
-	"hubbub/test/testaccounts"
+	"hubbub/test/helpers/testaccounts"
 )
 
 func TestBotTokenAuthenticatesButCannotCreateBots(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 
 	"hubbub/api/records"
 	"hubbub/service/admin/audit/auditdb"
-	"hubbub/test/testrecords"
+	"hubbub/test/helpers/testrecords"
 )
 
 func TestSyncProviderKeepsMembersThatModeratorsAdded(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"hubbub/api/identity"
 	"hubbub/service/user/accounts"
 	"hubbub/service/user/accounts/accountdb"
-	"hubbub/test/testaccounts"
+	"hubbub/test/helpers/testaccounts"
 )
 
 func TestHomeDescribesOnlyWhatTheCallerHas(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/module"
 	"hubbub/api/userdata"
-	"hubbub/test/testaccounts"
+	"hubbub/test/helpers/testaccounts"
 )
 
 // modulesWith returns one module for each provider.

@@ -11,8 +11,8 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/wire"
 	"hubbub/internal/policy"
-	"hubbub/test/testaccess"
-	"hubbub/test/testrecords"
+	"hubbub/test/helpers/testaccess"
+	"hubbub/test/helpers/testrecords"
 )
 
 func newTestService(t *testing.T) (s *Service, changed *[]string) {

@@ -15,8 +15,8 @@ import (
 	"hubbub/internal/storage"
 	"hubbub/room"
 	"hubbub/service/user/accounts/accountdb"
-	"hubbub/test/database"
-	"hubbub/test/tasks"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/tasks"
 )
 
 func TestCheckBan(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/service/user/accounts/accountdb"
-	"hubbub/test/testaccounts"
+	"hubbub/test/helpers/testaccounts"
 )
 
 func TestDisablingOwnAccountRespondsBeforeDisconnect(t *testing.T) {

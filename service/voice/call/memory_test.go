@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"hubbub/service/voice/call"
-	"hubbub/test/callsuite"
+	"hubbub/test/helpers/callsuite"
 )
 
 func TestMemoryCalls(t *testing.T) {

@@ -17,8 +17,8 @@ import (
 
 	"hubbub/api/identity"
 	"hubbub/api/online"
-	"hubbub/test/simpeers"
-	"hubbub/test/testaccess"
+	"hubbub/test/helpers/simpeers"
+	"hubbub/test/helpers/testaccess"
 )
 
 var (

@@ -19,8 +19,8 @@ import (
 	"hubbub/cluster"
 	"hubbub/cluster/node"
 	"hubbub/cluster/sharedstore"
-	"hubbub/test/tasks"
-	"hubbub/test/testaccess"
+	"hubbub/test/helpers/tasks"
+	"hubbub/test/helpers/testaccess"
 )
 
 // Call events from several nodes arrive reordered and duplicated. The reported states must only advance, and end with

@@ -15,9 +15,9 @@ import (
 	"hubbub/internal/quota"
 	"hubbub/internal/task"
 	"hubbub/sfu"
-	"hubbub/test/goroutines"
-	"hubbub/test/media"
-	"hubbub/test/testaccess"
+	"hubbub/test/helpers/goroutines"
+	"hubbub/test/helpers/media"
+	"hubbub/test/helpers/testaccess"
 )
 
 func TestMain(m *testing.M) { goroutines.Main(m) }

@@ -17,7 +17,7 @@ import (
 	"hubbub/internal/quota"
 	"hubbub/room"
 	"hubbub/room/live"
-	"hubbub/test/testaccess"
+	"hubbub/test/helpers/testaccess"
 )
 
 // fakeSeat is a session in the room "tea".

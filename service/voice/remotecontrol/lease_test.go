@@ -10,7 +10,7 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/online"
 	"hubbub/room"
-	"hubbub/test/testaccess"
+	"hubbub/test/helpers/testaccess"
 )
 
 // fakeSeat collects the changes of its participant.

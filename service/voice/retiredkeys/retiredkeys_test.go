@@ -17,7 +17,7 @@ import (
 	"hubbub/cluster"
 	"hubbub/cluster/node"
 	"hubbub/internal/quota"
-	"hubbub/test/tasks"
+	"hubbub/test/helpers/tasks"
 )
 
 func newKeys(t *testing.T, store Records) *Keys {

@@ -19,8 +19,8 @@ import (
 	"hubbub/internal/task"
 	"hubbub/room"
 	"hubbub/service/voice/roomcatalog/roomdb"
-	"hubbub/test/database"
-	"hubbub/test/testrecords"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/testrecords"
 )
 
 // configuredRooms is a Moderation that reports calls of Configure.

@@ -19,7 +19,7 @@ import (
 	"hubbub/room"
 	"hubbub/room/live"
 	"hubbub/service/voice/roomcatalog/roomdb"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 // queueing returns a catalog with the room "tea", whose decisions are written only by Flush.

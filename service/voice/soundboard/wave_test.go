@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/testclient"
+	"hubbub/test/helpers/testclient"
 )
 
 // extensible rewrites a file of testclient.Wave with a WAVEFORMATEXTENSIBLE header.

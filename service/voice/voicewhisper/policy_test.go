@@ -11,7 +11,7 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/online"
 	"hubbub/room"
-	"hubbub/test/testaccess"
+	"hubbub/test/helpers/testaccess"
 )
 
 // fakeSeat is a session in a room.

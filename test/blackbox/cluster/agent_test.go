@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/testclient"
+	"hubbub/test/helpers/testclient"
 )
 
 func TestAgentResumesAfterItsNodeDies(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 // stepState holds the state before a step's faults, and their effects since.

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 var chaosSeed = flag.Uint64(

@@ -11,7 +11,7 @@ import (
 
 	"hubbub/internal/task"
 	"hubbub/signaling/client"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 // chatLog is a client's list of messages across its connections, maintained as docs/protocol/rooms.md specifies.

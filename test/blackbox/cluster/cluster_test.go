@@ -15,11 +15,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/loopback"
-	"hubbub/test/process"
-	"hubbub/test/program"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/loopback"
+	"hubbub/test/helpers/process"
+	"hubbub/test/helpers/program"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 // clusterConfig configures a cluster.

@@ -6,8 +6,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/database"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/wait"
 )
 
 func TestDecisionsDuringDatabaseOutageOutliveTheirRoomAndNode(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/testclient"
+	"hubbub/test/helpers/testclient"
 )
 
 func TestPausedNodeForwardsNothingSaidAfterUserMoved(t *testing.T) {

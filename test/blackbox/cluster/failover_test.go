@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 // faultScenario is a fault scenario: one room on three nodes, each with two participants, one of whom chats.

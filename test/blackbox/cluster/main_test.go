@@ -28,8 +28,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/process"
-	"hubbub/test/program"
+	"hubbub/test/helpers/process"
+	"hubbub/test/helpers/program"
 )
 
 // serverBinary is the server under test.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/program"
+	"hubbub/test/helpers/program"
 )
 
 // network gives each node a namespace with two interfaces: one bridged to clients and Redis, and one for cluster

@@ -26,8 +26,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/program"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/program"
+	"hubbub/test/helpers/wait"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"hubbub/signaling/client"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 // move is a change of connection.

@@ -6,7 +6,7 @@ import (
 	"os"
 	"os/exec"
 
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 const redisPort = "21379"

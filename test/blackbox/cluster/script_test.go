@@ -14,9 +14,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/loopback"
-	"hubbub/test/program"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/loopback"
+	"hubbub/test/helpers/program"
+	"hubbub/test/helpers/wait"
 )
 
 // scripts/cluster lets developers try out node failures.

@@ -6,8 +6,8 @@ import (
 	"fmt"
 
 	"hubbub/signaling/client"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 // seat is one connection of a person to a node, with its media.

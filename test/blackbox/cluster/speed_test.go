@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"hubbub/signaling/client"
-	"hubbub/test/testclient"
+	"hubbub/test/helpers/testclient"
 )
 
 // TestSpeed compares the time of a chat message and of a join with an earlier release. The two alternate, each round on

@@ -8,8 +8,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 func TestPartitionHeals(t *testing.T) {

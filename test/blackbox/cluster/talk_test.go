@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"hubbub/signaling/client"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 // acknowledged is an acknowledged message or whisper, which must not be lost.

@@ -11,8 +11,8 @@ import (
 
 	"hubbub/signaling/client"
 	"hubbub/signaling/client/vp8"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 // videoConfig configures a microphone and a camera, with slots for both.

@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 // whisper sends a whisper and checks its status. On a busy machine the 2 s ack timeout may expire, so that it is

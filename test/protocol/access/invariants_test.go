@@ -11,7 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"hubbub/signaling/client"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 func (c *community) checkInvariants(rt *rapid.T) {

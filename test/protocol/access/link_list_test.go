@@ -7,8 +7,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/server"
-	"hubbub/test/inprocess"
-	"hubbub/test/scenario"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/scenario"
 )
 
 func TestLinksReportSuspensionUntilAdopted(t *testing.T) {

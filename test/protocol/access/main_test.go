@@ -15,9 +15,9 @@ import (
 	"hubbub/server"
 	"hubbub/service/media/phone"
 	"hubbub/service/media/phone/telephony"
-	"hubbub/test/contract"
-	"hubbub/test/inprocess"
-	"hubbub/test/testclient"
+	"hubbub/test/helpers/contract"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/testclient"
 )
 
 type object = map[string]any

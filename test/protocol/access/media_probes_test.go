@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"hubbub/internal/policy"
-	"hubbub/test/testclient"
+	"hubbub/test/helpers/testclient"
 )
 
 // mediaProbes cover the soundboard, recordings, captions, streams, listeners and phones.

@@ -8,9 +8,9 @@ import (
 	"pgregory.net/rapid"
 
 	"hubbub/server"
-	"hubbub/test/inprocess"
-	"hubbub/test/scenario"
-	"hubbub/test/testclient"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/testclient"
 )
 
 // spread is the virtual time in which a change reaches every node, and whatever lasts is checked again.

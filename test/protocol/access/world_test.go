@@ -15,11 +15,11 @@ import (
 
 	"hubbub/server"
 	"hubbub/service/chat/translation"
-	"hubbub/test/fakestt"
-	"hubbub/test/inprocess"
-	"hubbub/test/media"
-	"hubbub/test/scenario"
-	"hubbub/test/testclient"
+	"hubbub/test/helpers/fakestt"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/media"
+	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/testclient"
 )
 
 // world is a server with an actor in one situation.

@@ -14,10 +14,10 @@ import (
 	"hubbub/server"
 	"hubbub/service/chat/emoji/emojidb"
 	"hubbub/signaling/client"
-	"hubbub/test/inprocess"
-	"hubbub/test/scenario"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 func grayPNG(t *testing.T, width, height int) string {

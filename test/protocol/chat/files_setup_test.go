@@ -12,8 +12,8 @@ import (
 	"hubbub/internal/storage/blob"
 	"hubbub/server"
 	"hubbub/signaling/client"
-	"hubbub/test/inprocess"
-	"hubbub/test/testclient"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/testclient"
 )
 
 // fileServer is an in-process node with file storage.

@@ -23,10 +23,10 @@ import (
 	"hubbub/server"
 	"hubbub/service/chat/files/filedb"
 	"hubbub/signaling/client"
-	"hubbub/test/database"
-	"hubbub/test/logcapture"
-	"hubbub/test/metricstest"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/logcapture"
+	"hubbub/test/helpers/metricstest"
+	"hubbub/test/helpers/wait"
 )
 
 func chunk(name, body string) string {

@@ -17,10 +17,10 @@ import (
 	"hubbub/server"
 	"hubbub/service/chat/translation"
 	"hubbub/signaling/client"
-	"hubbub/test/inprocess"
-	"hubbub/test/scenario"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 // These tests use real sockets, so they cannot run on virtual time.

@@ -2,7 +2,7 @@
 // server.
 package chat
 
-import "hubbub/test/testclient"
+import "hubbub/test/helpers/testclient"
 
 type (
 	object = map[string]any

@@ -8,9 +8,9 @@ import (
 	"hubbub/internal/storage"
 	"hubbub/server"
 	"hubbub/signaling/client"
-	"hubbub/test/database"
-	"hubbub/test/scenario"
-	"hubbub/test/testclient"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/testclient"
 )
 
 // onEachDatabase runs a test in real time on SQLite and on PostgreSQL.

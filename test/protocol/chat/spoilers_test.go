@@ -8,7 +8,7 @@ import (
 
 	"hubbub/internal/spoiler"
 	"hubbub/signaling/client"
-	"hubbub/test/inprocess"
+	"hubbub/test/helpers/inprocess"
 )
 
 func TestLatestMessageHidesSpoilerThatItWouldCut(t *testing.T) {

@@ -9,8 +9,8 @@ import (
 	"hubbub/server"
 	"hubbub/service/voice/call"
 	"hubbub/signaling/client"
-	"hubbub/test/inprocess"
-	"hubbub/test/testclient"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/testclient"
 )
 
 func TestOfflineUserRingsOnlyIfAReceiverNamesTheEvent(t *testing.T) {

@@ -8,8 +8,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/inprocess"
-	"hubbub/test/testclient"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/testclient"
 )
 
 func TestChangesReachOnlyReceiversThatAsk(t *testing.T) {

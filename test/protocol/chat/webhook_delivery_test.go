@@ -16,11 +16,11 @@ import (
 	"hubbub/server"
 	"hubbub/service/integration/webhook"
 	"hubbub/signaling/client"
-	"hubbub/test/database"
-	"hubbub/test/inprocess"
-	"hubbub/test/media"
-	"hubbub/test/scenario"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/media"
+	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/wait"
 )
 
 func respondWith(status int) func(event) (int, error) {

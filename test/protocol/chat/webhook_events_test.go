@@ -25,8 +25,8 @@ import (
 	"hubbub/server"
 	"hubbub/service/integration/webhook"
 	"hubbub/signaling/client"
-	"hubbub/test/inprocess"
-	"hubbub/test/scenario"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/scenario"
 )
 
 // event is an event as delivered to a receiver.

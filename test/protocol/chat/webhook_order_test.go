@@ -14,11 +14,11 @@ import (
 	"hubbub/cluster"
 	"hubbub/server"
 	"hubbub/signaling/client"
-	"hubbub/test/database"
-	"hubbub/test/gossip"
-	"hubbub/test/inprocess"
-	"hubbub/test/simnet"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/gossip"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/simnet"
+	"hubbub/test/helpers/wait"
 )
 
 // chatConcurrently has six people, spread over the servers, join a persistent room, write without

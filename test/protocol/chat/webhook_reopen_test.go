@@ -13,10 +13,10 @@ import (
 	"hubbub/cluster"
 	"hubbub/internal/storage"
 	"hubbub/server"
-	"hubbub/test/database"
-	"hubbub/test/gossip"
-	"hubbub/test/inprocess"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/gossip"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/wait"
 )
 
 // Each time the room reopens, another node may own it, while the last one is still storing its events.

@@ -14,10 +14,10 @@ import (
 	"hubbub/server/redisstore"
 	"hubbub/service/chat/whisper"
 	"hubbub/signaling/client"
-	"hubbub/test/inprocess"
-	"hubbub/test/redis"
-	"hubbub/test/scenario"
-	"hubbub/test/testclient"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/redis"
+	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/testclient"
 )
 
 func TestWhisperIsDeliveredOnAck(t *testing.T) {

@@ -24,13 +24,13 @@ import (
 	"hubbub/server"
 	"hubbub/service/chat/translation"
 	"hubbub/signaling/client"
-	"hubbub/test/accessmatrix"
-	"hubbub/test/fakestt"
-	"hubbub/test/inprocess"
-	"hubbub/test/pushservice"
-	"hubbub/test/scenario"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/accessmatrix"
+	"hubbub/test/helpers/fakestt"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/pushservice"
+	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 const testPassword = "correct horse"
@@ -327,7 +327,7 @@ func TestAccessMatrixCoversTheProtocol(t *testing.T) {
 		}
 		for _, name := range names {
 			assert.True(t, slices.ContainsFunc(rows, func(row accessmatrix.Row) bool { return row.Name == name }),
-				"add a row for %q to test/accessmatrix", name)
+				"add a row for %q to test/helpers/accessmatrix", name)
 		}
 	}
 }

@@ -9,8 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/inprocess"
-	"hubbub/test/logcapture"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/logcapture"
 )
 
 // documentedFrame matches a frame in the docs: after an arrow, with indented continuation lines.

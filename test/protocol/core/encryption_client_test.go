@@ -12,11 +12,11 @@ import (
 	"hubbub/server"
 	"hubbub/signaling/client"
 	"hubbub/signaling/client/e2ee"
-	"hubbub/test/inprocess"
-	"hubbub/test/logcapture"
-	"hubbub/test/scenario"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/logcapture"
+	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 func dumpDatabase(t *testing.T, db *storage.DB) string {

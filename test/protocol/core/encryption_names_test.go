@@ -8,10 +8,10 @@ import (
 
 	"hubbub/signaling/client"
 	"hubbub/signaling/client/e2ee"
-	"hubbub/test/inprocess"
-	"hubbub/test/scenario"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 func TestGoClientsVerifyNamesAsTheServerStoresThem(t *testing.T) {

@@ -14,10 +14,10 @@ import (
 	"hubbub/server"
 	"hubbub/service/chat/translation"
 	"hubbub/signaling/client"
-	"hubbub/test/inprocess"
-	"hubbub/test/media"
-	"hubbub/test/scenario"
-	"hubbub/test/testclient"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/media"
+	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/testclient"
 )
 
 // The server treats key IDs, key packages and commits as opaque, so these tests use placeholders. Real keys and audio

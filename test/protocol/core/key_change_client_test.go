@@ -7,11 +7,11 @@ import (
 
 	"hubbub/signaling/client"
 	"hubbub/signaling/client/e2ee"
-	"hubbub/test/inprocess"
-	"hubbub/test/logcapture"
-	"hubbub/test/scenario"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/logcapture"
+	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 // wantRecipients waits until a key change by this client would reach n members, including itself.

@@ -11,9 +11,9 @@ import (
 	"hubbub/server"
 	"hubbub/service/chat/whisper"
 	"hubbub/signaling/client"
-	"hubbub/test/inprocess"
-	"hubbub/test/scenario"
-	"hubbub/test/testclient"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/testclient"
 )
 
 // seated is a participant of the encrypted room "secret", with placeholders for keys.

@@ -9,7 +9,7 @@ import (
 
 	"hubbub/api/module"
 	"hubbub/server"
-	"hubbub/test/testclient"
+	"hubbub/test/helpers/testclient"
 )
 
 type (

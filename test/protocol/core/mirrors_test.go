@@ -11,12 +11,12 @@ import (
 	"hubbub/internal/storage"
 	"hubbub/server"
 	"hubbub/signaling/client"
-	"hubbub/test/database"
-	"hubbub/test/gossip"
-	"hubbub/test/inprocess"
-	"hubbub/test/scenario"
-	"hubbub/test/simnet"
-	"hubbub/test/testclient"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/gossip"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/simnet"
+	"hubbub/test/helpers/testclient"
 )
 
 // probe is a request whose result shows whether a node knows of a change.

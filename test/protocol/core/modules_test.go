@@ -17,10 +17,10 @@ import (
 	"hubbub/api/wire"
 	"hubbub/server"
 	"hubbub/service/chat/whisper"
-	"hubbub/test/inprocess"
-	"hubbub/test/logcapture"
-	"hubbub/test/scenario"
-	"hubbub/test/testclient"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/logcapture"
+	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/testclient"
 )
 
 // A service that is not built must leave no nil pointer behind in the others.

@@ -9,8 +9,8 @@ import (
 
 	"hubbub/server"
 	"hubbub/signaling/client"
-	"hubbub/test/inprocess"
-	"hubbub/test/logcapture"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/logcapture"
 )
 
 func wantStatus(t *testing.T, err error, status int) {

@@ -13,10 +13,10 @@ import (
 	"hubbub/server"
 	"hubbub/service/chat/whisper"
 	"hubbub/service/voice/call"
-	"hubbub/test/inprocess"
-	"hubbub/test/logcapture"
-	"hubbub/test/metricstest"
-	"hubbub/test/scenario"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/logcapture"
+	"hubbub/test/helpers/metricstest"
+	"hubbub/test/helpers/scenario"
 )
 
 // trapCalls panics on a call lookup.

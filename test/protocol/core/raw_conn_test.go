@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling"
-	"hubbub/test/inprocess"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/wait"
 )
 
 // The tests in this package verify what docs/protocol specifies for messages, rooms and sessions. They use only the

@@ -8,10 +8,10 @@ import (
 
 	"hubbub/server"
 	"hubbub/signaling/client"
-	"hubbub/test/database"
-	"hubbub/test/inprocess"
-	"hubbub/test/simnet"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/simnet"
+	"hubbub/test/helpers/wait"
 )
 
 func TestSignedOutDeviceCannotResumeTheSessionOfALostNode(t *testing.T) {

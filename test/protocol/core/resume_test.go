@@ -14,12 +14,12 @@ import (
 	"hubbub/cluster/rpc"
 	"hubbub/server"
 	"hubbub/signaling/client"
-	"hubbub/test/gossip"
-	"hubbub/test/inprocess"
-	"hubbub/test/scenario"
-	"hubbub/test/simnet"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/gossip"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/simnet"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 func TestResumeKeepsParticipant(t *testing.T) {

@@ -12,9 +12,9 @@ import (
 
 	"hubbub/server"
 	"hubbub/signaling/client"
-	"hubbub/test/inprocess"
-	"hubbub/test/scenario"
-	"hubbub/test/testclient"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/testclient"
 )
 
 func TestJoinReturnsRoomAndSelf(t *testing.T) {

@@ -8,11 +8,11 @@ import (
 
 	"hubbub/server"
 	"hubbub/signaling/client"
-	"hubbub/test/database"
-	"hubbub/test/inprocess"
-	"hubbub/test/scenario"
-	"hubbub/test/simnet"
-	"hubbub/test/testclient"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/simnet"
+	"hubbub/test/helpers/testclient"
 )
 
 func TestNodeRemovesWhomItAdmittedAfterARoomBecamePrivate(t *testing.T) {

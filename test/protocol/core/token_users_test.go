@@ -13,9 +13,9 @@ import (
 
 	"hubbub/api/identity"
 	"hubbub/signaling/client"
-	"hubbub/test/inprocess"
-	"hubbub/test/scenario"
-	"hubbub/test/testclient"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/testclient"
 )
 
 func TestBannedTokenUserLosesAllAccess(t *testing.T) {

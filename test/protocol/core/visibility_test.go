@@ -12,11 +12,11 @@ import (
 	"hubbub/cluster"
 	"hubbub/server"
 	"hubbub/signaling/client"
-	"hubbub/test/gossip"
-	"hubbub/test/inprocess"
-	"hubbub/test/scenario"
-	"hubbub/test/simnet"
-	"hubbub/test/testclient"
+	"hubbub/test/helpers/gossip"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/simnet"
+	"hubbub/test/helpers/testclient"
 )
 
 // listsShow reports whether the methods rooms and users name a room to a user. They must agree.

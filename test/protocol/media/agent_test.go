@@ -13,10 +13,10 @@ import (
 	"hubbub/sfu"
 	"hubbub/sfu/codec"
 	"hubbub/signaling/client"
-	"hubbub/test/inprocess"
-	"hubbub/test/testclient"
-	"hubbub/test/tone"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/tone"
+	"hubbub/test/helpers/wait"
 )
 
 // agentNotice has the fields of all notifications that follow open_audio.

@@ -12,10 +12,10 @@ import (
 
 	"hubbub/internal/storage"
 	"hubbub/signaling/client"
-	"hubbub/test/inprocess"
-	"hubbub/test/scenario"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 // club is a server with open registration and an owner.

@@ -14,10 +14,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/sfu/codec"
-	"hubbub/test/logcapture"
-	"hubbub/test/program"
-	"hubbub/test/tone"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/logcapture"
+	"hubbub/test/helpers/program"
+	"hubbub/test/helpers/tone"
+	"hubbub/test/helpers/wait"
 )
 
 // background runs a program until the test ends. exited yields its error if it ends earlier.

@@ -18,9 +18,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/sfu/codec"
-	"hubbub/test/testclient"
-	"hubbub/test/tone"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/tone"
+	"hubbub/test/helpers/wait"
 )
 
 // obsOffer has the form of the offers of OBS 30 and later (plugins/obs-webrtc, on libdatachannel): transport

@@ -15,12 +15,12 @@ import (
 	"hubbub/sfu/codec"
 	"hubbub/sfu/opus/oggopus"
 	"hubbub/signaling/client"
-	"hubbub/test/database"
-	"hubbub/test/inprocess"
-	"hubbub/test/scenario"
-	"hubbub/test/testclient"
-	"hubbub/test/tone"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/tone"
+	"hubbub/test/helpers/wait"
 )
 
 func get(t testing.TB, at testclient.Endpoint, name, token string) response {

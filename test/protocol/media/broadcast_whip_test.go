@@ -18,10 +18,10 @@ import (
 	"hubbub/sfu/turn"
 	"hubbub/signaling/client"
 	"hubbub/signaling/client/vp8"
-	"hubbub/test/inprocess"
-	"hubbub/test/scenario"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 // hearing joins tea with one slot, which it decodes.

@@ -9,9 +9,9 @@ import (
 
 	"hubbub/server"
 	"hubbub/signaling/client"
-	"hubbub/test/fakestt"
-	"hubbub/test/inprocess"
-	"hubbub/test/testclient"
+	"hubbub/test/helpers/fakestt"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/testclient"
 )
 
 func wantProblemCause(p *testclient.Person, cause string) {

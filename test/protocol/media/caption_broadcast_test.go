@@ -18,11 +18,11 @@ import (
 	"hubbub/sfu"
 	"hubbub/sfu/codec"
 	"hubbub/signaling/client"
-	"hubbub/test/database"
-	"hubbub/test/fakestt"
-	"hubbub/test/inprocess"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/fakestt"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 type listenerEvent struct {

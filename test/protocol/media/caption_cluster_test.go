@@ -9,10 +9,10 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/fakestt"
-	"hubbub/test/process"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/fakestt"
+	"hubbub/test/helpers/process"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 func TestCaptionsSurviveFailover(t *testing.T) {

@@ -21,12 +21,12 @@ import (
 	"hubbub/service/media/caption/stt"
 	"hubbub/service/media/caption/utterance"
 	"hubbub/signaling/client"
-	"hubbub/test/fakestt"
-	"hubbub/test/inprocess"
-	"hubbub/test/program"
-	"hubbub/test/scenario"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/fakestt"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/program"
+	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 // sphinxData has human speech at 16 kHz, from Debian's pocketsphinx-testdata.

@@ -8,8 +8,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/scenario"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/wait"
 )
 
 func TestCredentialsAreExportedAndErasedWithTheirIssuer(t *testing.T) {

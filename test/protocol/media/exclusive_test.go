@@ -3,8 +3,8 @@ package media
 import (
 	"testing"
 
-	"hubbub/test/inprocess"
-	"hubbub/test/scenario"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/scenario"
 )
 
 func TestOnlyNewestExclusiveSessionIsHeard(t *testing.T) {

@@ -14,9 +14,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/sfu"
-	fake "hubbub/test/media"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	fake "hubbub/test/helpers/media"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 // mover is a user whose one media connection was negotiated ahead, and goes from room to room.

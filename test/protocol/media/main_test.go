@@ -3,7 +3,7 @@
 // other packages.
 package media
 
-import "hubbub/test/testclient"
+import "hubbub/test/helpers/testclient"
 
 type (
 	object = map[string]any

@@ -8,11 +8,11 @@ import (
 
 	"hubbub/service/media/phone/prompt"
 	"hubbub/signaling/client"
-	"hubbub/test/inprocess"
-	"hubbub/test/media"
-	"hubbub/test/scenario"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/media"
+	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 func TestRecordingEndsWhenItsStarterIsBanned(t *testing.T) {

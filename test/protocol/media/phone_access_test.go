@@ -9,10 +9,10 @@ import (
 
 	"hubbub/service/media/phone/prompt"
 	"hubbub/signaling/client"
-	"hubbub/test/database"
-	"hubbub/test/scenario"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 func dialIn(p *testclient.Person) client.DialIn {

@@ -24,10 +24,10 @@ import (
 	"hubbub/sfu/codec"
 	"hubbub/sfu/codec/resample"
 	"hubbub/signaling/client"
-	"hubbub/test/logcapture"
-	"hubbub/test/program"
-	"hubbub/test/tone"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/logcapture"
+	"hubbub/test/helpers/program"
+	"hubbub/test/helpers/tone"
+	"hubbub/test/helpers/wait"
 )
 
 // testCertificate returns the certificate of httptest, which is valid for 127.0.0.1.

@@ -16,9 +16,9 @@ import (
 	"hubbub/service/media/phone/telephony"
 	"hubbub/sfu/codec/resample"
 	"hubbub/signaling/client"
-	"hubbub/test/sipphone"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/sipphone"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 func TestCallersHearEveryoneButThemselves(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/service/media/phone/prompt"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 func TestCallSurvivesWhatTrunksSend(t *testing.T) {

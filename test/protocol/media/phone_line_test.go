@@ -12,9 +12,9 @@ import (
 	"hubbub/service/media/phone/prompt"
 	"hubbub/service/media/phone/telephony"
 	"hubbub/signaling/client"
-	"hubbub/test/sipphone"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/sipphone"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 const withheldName = `^☎ #[A-Z]\d[A-Z]$`

@@ -19,12 +19,12 @@ import (
 	"hubbub/sfu"
 	"hubbub/sfu/codec"
 	"hubbub/signaling/client"
-	"hubbub/test/inprocess"
-	"hubbub/test/logcapture"
-	"hubbub/test/sipphone"
-	"hubbub/test/testclient"
-	"hubbub/test/tone"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/logcapture"
+	"hubbub/test/helpers/sipphone"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/tone"
+	"hubbub/test/helpers/wait"
 )
 
 const (

@@ -15,9 +15,9 @@ import (
 	"hubbub/service/media/phone"
 	"hubbub/service/media/phone/telephony"
 	"hubbub/signaling/client"
-	"hubbub/test/logcapture"
-	"hubbub/test/program"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/logcapture"
+	"hubbub/test/helpers/program"
+	"hubbub/test/helpers/wait"
 )
 
 // freePort returns a port that was free for TCP and UDP, for programs that cannot be told 0.

@@ -6,9 +6,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/inprocess"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 // encryptedAudience joins the encrypted room "tea", and returns its link.

@@ -14,9 +14,9 @@ import (
 	"hubbub/server"
 	"hubbub/service/integration/webhook"
 	"hubbub/signaling/client"
-	"hubbub/test/inprocess"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 func record(p *testclient.Person, on bool) {

@@ -9,9 +9,9 @@ import (
 
 	"hubbub/sfu"
 	"hubbub/signaling/client"
-	"hubbub/test/testclient"
-	"hubbub/test/tone"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/tone"
+	"hubbub/test/helpers/wait"
 )
 
 func TestWhatStopsScreenAudio(t *testing.T) {

@@ -15,11 +15,11 @@ import (
 	"hubbub/sfu"
 	"hubbub/sfu/codec"
 	"hubbub/signaling/client"
-	"hubbub/test/inprocess"
-	"hubbub/test/logcapture"
-	"hubbub/test/scenario"
-	"hubbub/test/testclient"
-	"hubbub/test/tone"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/logcapture"
+	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/tone"
 )
 
 // tea is the room of most tests.

@@ -10,10 +10,10 @@ import (
 
 	"hubbub/sfu/codec"
 	"hubbub/signaling/client"
-	"hubbub/test/sipphone"
-	"hubbub/test/testclient"
-	"hubbub/test/tone"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/sipphone"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/tone"
+	"hubbub/test/helpers/wait"
 )
 
 // wantClip waits until a frequency is heard, however briefly.

@@ -9,10 +9,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	fake "hubbub/test/media"
-	"hubbub/test/process"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	fake "hubbub/test/helpers/media"
+	"hubbub/test/helpers/process"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 // joinSilently joins muted, with media that sends nothing but responses to checks, and those only until it is suspended.

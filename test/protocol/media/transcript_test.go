@@ -17,12 +17,12 @@ import (
 	"hubbub/server"
 	"hubbub/service/chat/conversation/postdb"
 	"hubbub/signaling/client"
-	"hubbub/test/database"
-	"hubbub/test/fakestt"
-	"hubbub/test/inprocess"
-	"hubbub/test/scenario"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/fakestt"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 // transcriptStudio is a server with an engine, and the host of its private room.

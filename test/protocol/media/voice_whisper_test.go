@@ -7,11 +7,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/inprocess"
-	"hubbub/test/media"
-	"hubbub/test/scenario"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/media"
+	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 // The audio is tested in audio_test.go and in test/blackbox.

@@ -10,7 +10,7 @@ import (
 	"hubbub/sfu"
 	"hubbub/signaling/client"
 	"hubbub/signaling/client/vp8"
-	"hubbub/test/testclient"
+	"hubbub/test/helpers/testclient"
 )
 
 func TestWatchListLastsUntilLeave(t *testing.T) {

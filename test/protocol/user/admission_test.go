@@ -10,9 +10,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/inprocess"
-	"hubbub/test/openid"
-	"hubbub/test/testclient"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/openid"
+	"hubbub/test/helpers/testclient"
 )
 
 // browserAt returns a browser with a client address.

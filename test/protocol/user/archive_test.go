@@ -17,7 +17,7 @@ import (
 	"hubbub/internal/storage/blob"
 	"hubbub/server"
 	"hubbub/signaling/client"
-	"hubbub/test/inprocess"
+	"hubbub/test/helpers/inprocess"
 )
 
 const exportWithFiles = "/v1/account/export?files=true"

@@ -15,8 +15,8 @@ import (
 	"hubbub/server"
 	"hubbub/service/admin/audit"
 	"hubbub/signaling/client"
-	"hubbub/test/inprocess"
-	"hubbub/test/scenario"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/scenario"
 )
 
 // unaudited are the methods that look administrative by their action or their params, but are not.

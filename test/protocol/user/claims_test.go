@@ -9,7 +9,7 @@ import (
 
 	"hubbub/service/user/sso/oidc"
 	"hubbub/signaling/client"
-	"hubbub/test/openid"
+	"hubbub/test/helpers/openid"
 )
 
 func miraClaims() openid.Claims {

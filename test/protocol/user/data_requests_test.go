@@ -16,10 +16,10 @@ import (
 	"hubbub/service/user/accountcommand"
 	"hubbub/service/user/accounts/accountdb"
 	"hubbub/signaling/client"
-	"hubbub/test/database"
-	"hubbub/test/inprocess"
-	"hubbub/test/scenario"
-	"hubbub/test/testclient"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/testclient"
 )
 
 // ownerInBrowser is like ada, for tests that also make HTTP requests as the owner.

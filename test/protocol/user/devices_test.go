@@ -8,7 +8,7 @@ import (
 
 	"hubbub/server"
 	"hubbub/signaling/client"
-	"hubbub/test/inprocess"
+	"hubbub/test/helpers/inprocess"
 )
 
 type device struct {

@@ -19,12 +19,12 @@ import (
 	"hubbub/server"
 	"hubbub/service/integration/webhook"
 	"hubbub/signaling/client"
-	"hubbub/test/database"
-	"hubbub/test/gossip"
-	"hubbub/test/inprocess"
-	"hubbub/test/scenario"
-	"hubbub/test/simnet"
-	"hubbub/test/testclient"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/gossip"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/simnet"
+	"hubbub/test/helpers/testclient"
 )
 
 // What identifies the erased user. Their name, their logins and all their texts contain erasedMark.

@@ -6,9 +6,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/database"
-	"hubbub/test/scenario"
-	"hubbub/test/testclient"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/testclient"
 )
 
 // community is a server whose owner, Ada, is on one node and whose members are on another, if there are two.

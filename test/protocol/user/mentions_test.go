@@ -11,9 +11,9 @@ import (
 
 	"hubbub/server"
 	"hubbub/signaling/client"
-	"hubbub/test/inprocess"
-	"hubbub/test/pushservice"
-	"hubbub/test/testclient"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/pushservice"
+	"hubbub/test/helpers/testclient"
 )
 
 // typed posts a text whose mentions the server resolves.

@@ -11,8 +11,8 @@ import (
 	"hubbub/server"
 	"hubbub/service/user/sso/oidc"
 	"hubbub/signaling/client"
-	"hubbub/test/openid"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/openid"
+	"hubbub/test/helpers/wait"
 )
 
 // withOIDC configures a server for sign-in through the provider.

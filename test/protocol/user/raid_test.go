@@ -11,11 +11,11 @@ import (
 	"hubbub/internal/storage"
 	"hubbub/server"
 	"hubbub/signaling/client"
-	"hubbub/test/database"
-	"hubbub/test/inprocess"
-	"hubbub/test/scenario"
-	"hubbub/test/testclient"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 // ownedOnEachDatabase runs a test in real time on SQLite and on PostgreSQL.

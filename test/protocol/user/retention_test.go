@@ -9,10 +9,10 @@ import (
 
 	"hubbub/server"
 	"hubbub/signaling/client"
-	"hubbub/test/database"
-	"hubbub/test/inprocess"
-	"hubbub/test/logcapture"
-	"hubbub/test/testclient"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/logcapture"
+	"hubbub/test/helpers/testclient"
 )
 
 func TestServerWideRetention(t *testing.T) {

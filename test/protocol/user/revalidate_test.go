@@ -15,11 +15,11 @@ import (
 	"hubbub/server"
 	"hubbub/service/user/sso/oidc"
 	"hubbub/signaling/client"
-	"hubbub/test/database"
-	"hubbub/test/inprocess"
-	"hubbub/test/logcapture"
-	"hubbub/test/openid"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/logcapture"
+	"hubbub/test/helpers/openid"
+	"hubbub/test/helpers/wait"
 )
 
 const (

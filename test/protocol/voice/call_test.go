@@ -9,9 +9,9 @@ import (
 
 	"hubbub/service/voice/call"
 	"hubbub/signaling/client"
-	"hubbub/test/inprocess"
-	"hubbub/test/scenario"
-	"hubbub/test/testclient"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/testclient"
 )
 
 // The call state machine is tested in package call.

@@ -8,10 +8,10 @@ import (
 
 	"hubbub/server"
 	"hubbub/signaling/client"
-	"hubbub/test/inprocess"
-	"hubbub/test/logcapture"
-	"hubbub/test/scenario"
-	"hubbub/test/testclient"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/logcapture"
+	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/testclient"
 )
 
 func TestInvitationCreatesDistinctUsers(t *testing.T) {

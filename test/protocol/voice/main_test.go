@@ -2,7 +2,7 @@
 // process server.
 package voice
 
-import "hubbub/test/testclient"
+import "hubbub/test/helpers/testclient"
 
 type (
 	object = map[string]any

@@ -10,7 +10,7 @@ import type { SDKPerson } from "../src/sdk-person.ts";
 
 test.use({ serverOptions: { flags: ["--merge-sound-above=1"] } });
 
-const ECHO = fileURLToPath(new URL("../../../bin/test/encryptedecho", import.meta.url));
+const ECHO = fileURLToPath(new URL("../../../bin/test/helpers/encryptedecho", import.meta.url));
 
 const decodedSamples = async (person: SDKPerson) => {
   const { totalSamplesReceived, concealedSamples } = await person.stats();

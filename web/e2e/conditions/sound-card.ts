@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 
 const run = promisify(execFile);
-const SENTENCE = fileURLToPath(new URL("../../../test/speechcorpus/sentence.wav", import.meta.url));
+const SENTENCE = fileURLToPath(new URL("../../../test/helpers/speechcorpus/sentence.wav", import.meta.url));
 
 export const RATE = 16_000;
 /** The card's channels. A browser captures a mouth, or plays to the ear. */

@@ -6,7 +6,7 @@ const RATE = 16_000;
 const WAV_HEADER = 44;
 
 function sentenceAt(milliseconds: number): Float32Array {
-  const file = readFileSync(new URL("../../../test/speechcorpus/sentence.wav", import.meta.url));
+  const file = readFileSync(new URL("../../../test/helpers/speechcorpus/sentence.wav", import.meta.url));
   const samples = new Float32Array(6 * RATE);
   for (let at = WAV_HEADER; at < file.length; at += 2)
     samples[(milliseconds * RATE) / 1_000 + (at - WAV_HEADER) / 2] = file.readInt16LE(at) / 32_768;

@@ -14,7 +14,10 @@ export function speech(): Promise<string> {
  * an utterance. Call it before navigating, since the lobby opens the microphone as it loads.
  */
 export async function dictate(page: Page): Promise<void> {
-  const sentence = await readFile(new URL("../../../test/speechcorpus/sentence.wav", import.meta.url), "base64");
+  const sentence = await readFile(
+    new URL("../../../test/helpers/speechcorpus/sentence.wav", import.meta.url),
+    "base64",
+  );
   await page.addInitScript((base64) => {
     const PAUSE = 0.5; // in addition to those in the file
     async function play(): Promise<MediaStream> {

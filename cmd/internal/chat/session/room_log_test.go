@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 // roomServer serves one ephemeral room, whose history a test sets.

@@ -10,7 +10,7 @@ import (
 
 	"hubbub/internal/storage"
 	"hubbub/service/admin/audit/auditdb"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 func TestListAndPrune(t *testing.T) {

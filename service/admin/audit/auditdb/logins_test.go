@@ -8,7 +8,7 @@ import (
 
 	"hubbub/internal/storage"
 	"hubbub/service/user/accounts/accountdb"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 func TestPruneErasesLoginsOfDeletedAccounts(t *testing.T) {

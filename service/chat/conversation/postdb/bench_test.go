@@ -16,7 +16,7 @@ import (
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/person"
 	"hubbub/service/chat/conversation/postdb"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 // Run the benchmarks on one core:

@@ -7,7 +7,7 @@ import (
 
 	"hubbub/internal/storage/person"
 	"hubbub/service/chat/conversation/postdb"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 func TestGroupOfEarlierReleaseHasAnOwner(t *testing.T) {

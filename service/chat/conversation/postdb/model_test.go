@@ -18,7 +18,7 @@ import (
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/person"
 	"hubbub/service/chat/conversation/postdb"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 // model is the expected state of a conversation.

@@ -12,8 +12,8 @@ import (
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/person"
 	"hubbub/service/chat/conversation/postdb"
-	"hubbub/test/database"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/wait"
 )
 
 func TestSearchRespectsAccess(t *testing.T) {

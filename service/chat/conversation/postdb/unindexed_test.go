@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/service/chat/conversation/postdb"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 func TestExportAndErasureFindUnindexedPosts(t *testing.T) {

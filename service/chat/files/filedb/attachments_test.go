@@ -16,10 +16,10 @@ import (
 	"hubbub/internal/storage/person"
 	"hubbub/service/chat/conversation/postdb"
 	"hubbub/service/chat/files/filedb"
-	"hubbub/test/database"
-	"hubbub/test/logcapture"
-	"hubbub/test/tasks"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/logcapture"
+	"hubbub/test/helpers/tasks"
+	"hubbub/test/helpers/wait"
 )
 
 type stores struct {

@@ -9,8 +9,8 @@ import (
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/blob"
 	"hubbub/service/chat/files/filedb"
-	"hubbub/test/database"
-	"hubbub/test/tasks"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/tasks"
 )
 
 func TestAPIKeyRoomsAreExemptFromUserQuota(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/internal/storage"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 func TestNoFileIsDeletedWhileRestoreIsStaged(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/internal/storage"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 func TestRecipientQuerySkipsUnaffectedMembers(t *testing.T) {

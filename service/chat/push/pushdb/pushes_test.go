@@ -16,8 +16,8 @@ import (
 	"hubbub/service/chat/conversation/postdb"
 	"hubbub/service/chat/push/pushdb"
 	"hubbub/service/user/accounts/accountdb"
-	"hubbub/test/database"
-	"hubbub/test/tasks"
+	"hubbub/test/helpers/database"
+	"hubbub/test/helpers/tasks"
 )
 
 var now = time.UnixMilli(1_800_000_000_000)

@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/pushservice"
+	"hubbub/test/helpers/pushservice"
 )
 
 func decode(t *testing.T, text string) []byte {

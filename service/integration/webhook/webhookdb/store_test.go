@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/internal/storage"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 func add(t *testing.T, db *storage.DB, events ...Event) {

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/service/media/caption/utterance"
-	"hubbub/test/speechcorpus"
+	"hubbub/test/helpers/speechcorpus"
 )
 
 // percentSent returns how many of the frames with speech are in an utterance, or how many clips of noise have one.

@@ -11,8 +11,8 @@ import (
 	"pgregory.net/rapid"
 
 	"hubbub/service/media/caption/utterance"
-	"hubbub/test/fakestt"
-	"hubbub/test/speechcorpus"
+	"hubbub/test/helpers/fakestt"
+	"hubbub/test/helpers/speechcorpus"
 )
 
 const ms = time.Millisecond

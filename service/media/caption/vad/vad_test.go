@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/service/media/caption/vad"
-	"hubbub/test/speechcorpus"
+	"hubbub/test/helpers/speechcorpus"
 )
 
 func sentenceFrames() [][vad.FrameSamples]int16 {

@@ -14,7 +14,7 @@ import (
 	"hubbub/sfu/codec"
 	"hubbub/sfu/codec/g711"
 	"hubbub/sfu/mix"
-	"hubbub/test/tone"
+	"hubbub/test/helpers/tone"
 )
 
 type fakeLine struct {

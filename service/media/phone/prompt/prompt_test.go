@@ -13,9 +13,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"hubbub/test/program"
-	"hubbub/test/testclient"
-	"hubbub/test/tone"
+	"hubbub/test/helpers/program"
+	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/tone"
 )
 
 func TestEveryPromptHasAudioAndIsDocumented(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/service/media/phone/telephony"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 const (

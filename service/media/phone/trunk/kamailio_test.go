@@ -17,9 +17,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/service/media/phone/telephony"
-	"hubbub/test/logcapture"
-	"hubbub/test/program"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/logcapture"
+	"hubbub/test/helpers/program"
+	"hubbub/test/helpers/wait"
 )
 
 // findKamailio prefers the copy that scripts/install-test-deps unpacks, since the package would start a service.

@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/service/media/phone/telephony"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/wait"
 )
 
 // authenticating lets only requests with the right digest (RFC 2617, section 3.2.2.1) through to a script.

@@ -26,9 +26,9 @@ import (
 
 	"hubbub/internal/task"
 	"hubbub/service/media/phone/telephony"
-	"hubbub/test/logcapture"
-	"hubbub/test/sipphone"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/logcapture"
+	"hubbub/test/helpers/sipphone"
+	"hubbub/test/helpers/wait"
 )
 
 // message is one that a scripted server has received.

@@ -13,8 +13,8 @@ import (
 	"hubbub/internal/task"
 	"hubbub/service/media/phone/line"
 	"hubbub/service/media/phone/telephony"
-	"hubbub/test/sipphone"
-	"hubbub/test/wait"
+	"hubbub/test/helpers/sipphone"
+	"hubbub/test/helpers/wait"
 )
 
 // connect returns both ends of an answered call. The Handset has sent its headers with the INVITE.

@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/time/rate"
 
-	"hubbub/test/logcapture"
+	"hubbub/test/helpers/logcapture"
 )
 
 func TestRedact(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 	"hubbub/service/media/recording/mixdown"
 	"hubbub/sfu/codec"
 	"hubbub/sfu/opus/oggopus"
-	"hubbub/test/tone"
+	"hubbub/test/helpers/tone"
 )
 
 // track returns a track of four seconds with a tone from one second to another.

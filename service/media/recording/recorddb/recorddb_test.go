@@ -9,7 +9,7 @@ import (
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/person"
 	"hubbub/service/media/recording/recorddb"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 func TestExclusionsAreDeletedWithRecording(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 	"hubbub/api/identity"
 	"hubbub/internal/storage"
 	"hubbub/service/user/accounts/accountdb"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 var now = time.UnixMilli(1_800_000_000_000)

@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/internal/storage"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 func TestAccountPaginationUsesIndex(t *testing.T) {

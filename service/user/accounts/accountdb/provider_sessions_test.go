@@ -9,7 +9,7 @@ import (
 
 	"hubbub/internal/storage"
 	"hubbub/service/user/accounts/accountdb"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 const issuer = "https://auth.example/"

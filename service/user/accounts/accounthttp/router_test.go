@@ -17,7 +17,7 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/wire"
 	"hubbub/internal/policy"
-	"hubbub/test/testaccess"
+	"hubbub/test/helpers/testaccess"
 )
 
 // oneDevice accepts only the token hbd_ada.

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/service/user/sso/oidc"
-	"hubbub/test/openid"
+	"hubbub/test/helpers/openid"
 )
 
 func settingsFor(at *openid.Provider) oidc.Settings {

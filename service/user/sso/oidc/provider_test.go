@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/service/user/sso/oidc"
-	"hubbub/test/openid"
+	"hubbub/test/helpers/openid"
 )
 
 const redirect = "http://127.0.0.1:1/back"

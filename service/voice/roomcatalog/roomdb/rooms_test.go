@@ -13,7 +13,7 @@ import (
 	"hubbub/internal/storage/person"
 	"hubbub/service/chat/conversation/postdb"
 	"hubbub/service/voice/roomcatalog/roomdb"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 var (

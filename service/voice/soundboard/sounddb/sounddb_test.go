@@ -10,7 +10,7 @@ import (
 	"hubbub/internal/storage/person"
 	"hubbub/service/voice/roomcatalog/roomdb"
 	"hubbub/service/voice/soundboard/sounddb"
-	"hubbub/test/database"
+	"hubbub/test/helpers/database"
 )
 
 func TestSoundsAreDeletedWithTheirOwner(t *testing.T) {

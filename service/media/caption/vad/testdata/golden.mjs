@@ -1,7 +1,7 @@
 // Prints golden.json: ONNX Runtime's speech probability for each frame of a 16 kHz WAV file with a 44-byte header.
 // Run a copy in a folder with `npm install onnxruntime-web@1.31.1`; extract.go names the model's source.
 //
-//   node golden.mjs silero_vad_v6.onnx test/speechcorpus/sentence.wav
+//   node golden.mjs silero_vad_v6.onnx test/helpers/speechcorpus/sentence.wav
 import { readFileSync } from "node:fs";
 import { env, InferenceSession, Tensor } from "onnxruntime-web";
 
