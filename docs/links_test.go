@@ -14,14 +14,6 @@ import (
 	"hubbub/test/helpers/prose"
 )
 
-// forwarded are the former paths of pages that released files name, with the page that each forwards to.
-var forwarded = map[string]string{
-	"docs/configuration.md": "docs/operate/configuration.md",      // deploy/hubbub.yaml since v0.0.1
-	"docs/audit-log.md":     "docs/operate/audit-log.md",          // deploy/fail2ban of v0.0.3
-	"docs/kubernetes.md":    "docs/operate/cluster/kubernetes.md", // deploy/kubernetes of v0.0.3
-	"docs/protocol.md":      "docs/protocol/README.md",            // the npm package's README of v0.0.1
-}
-
 // pagePath matches the path of a page in a comment or message, but not in the URL of another project.
 var pagePath = regexp.MustCompile(`(?:^|[^\w/.-])(?:\.\./)*(docs/[\w/-]+\.md(?:#[\w-]+)?)`)
 
@@ -60,8 +52,6 @@ func (s site) follow(t *testing.T, link prose.Fragment, file, anchor string) []p
 	switch {
 	case err != nil:
 		return []prose.Fault{link.Fault("is a broken link")}
-	case forwarded[file] != "":
-		return []prose.Fault{link.Fault("has moved to %s", forwarded[file])}
 	case isPage && anchor != "" && !page.Anchors[anchor]:
 		return []prose.Fault{link.Fault("names no heading of that page")}
 	}
@@ -79,12 +69,11 @@ func TestLinksLeadSomewhere(t *testing.T) {
 		return faults
 	})
 	check.Try(t, "docs/README.md", prose.Examples{
-		"[a](../CHANGELOG.md#upgrade-steps) [b](https://example.org/c) [d](protocol)": "",
+		"[a](operate/upgrading.md#rollback) [b](https://example.org/c) [d](protocol)": "",
 
 		"[a](../CHANGELOG.md#downgrade)": "../CHANGELOG.md#downgrade",
 		"[a](#nowhere)":                  "#nowhere",
 		"[a](sso.md)":                    "sso.md",
-		"[a](configuration.md)":          "configuration.md",
 		"![a](images/none.png)":          "images/none.png",
 	})
 	check.Run(t, prose.Pages(t), nil)
@@ -120,21 +109,24 @@ func TestSourceNamesExistingPages(t *testing.T) {
 	check.Run(t, sources, nil)
 }
 
-func TestPagesThatReleasesNameStillLeadSomewhere(t *testing.T) {
+// TestUpgradeStepsNameReleases keeps the headings in step when a release is named, because scripts/release-notes finds
+// a release's steps by its name.
+func TestUpgradeStepsNameReleases(t *testing.T) {
 	s := readSite(t)
-	for former, present := range forwarded {
-		var targets []string
-		for _, link := range s[former].Links {
-			file, _ := resolve(link)
-			targets = append(targets, file)
+	releases := make(map[string]bool)
+	for _, heading := range s[prose.Changelog].Find(regexp.MustCompile(`(?m)^## ([^,\s]+)`)) {
+		releases[heading.Text] = true
+	}
+	check := prose.Check(func(page prose.Page) (faults []prose.Fault) {
+		for _, heading := range page.Find(regexp.MustCompile(`(?m)^### To (\S+)$`)) {
+			if !releases[heading.Text] {
+				faults = append(faults, heading.Fault("is no release in the changelog"))
+			}
 		}
-		assert.Contains(t, targets, present, "links of %s", former)
-	}
-	// The npm package of v0.0.1 links to this section, and the type declarations of v0.0.3 name these pages.
-	assert.Contains(t, s["docs/protocol.md"].Anchors, "notifications-on-other-devices")
-	for _, file := range []string{"docs/protocol/accounts.md", "docs/protocol/encryption.md"} {
-		assert.NotEmpty(t, s[file].Text, file)
-	}
+		return faults
+	})
+	check.Try(t, prose.UpgradeSteps, prose.Examples{"### To v0.1.0": "", "### To v0.0.9": "v0.0.9"})
+	check.Run(t, []prose.Page{s[prose.UpgradeSteps], s[prose.UpgradeNotes]}, nil)
 }
 
 // orphans returns the pages that their index does not link to, and the images that no page shows.
@@ -150,7 +142,7 @@ func (s site) orphans(files []string) (faults []prose.Fault) {
 	for _, file := range files {
 		index := "docs/README.md"
 		switch {
-		case file == index || forwarded[file] != "":
+		case file == index:
 			continue
 		case strings.HasPrefix(file, "docs/images/"):
 			index = "any page"

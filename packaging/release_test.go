@@ -24,7 +24,7 @@ func TestReleaseNotes(t *testing.T) {
 		"v1.0.0": "- First.\n",
 		"v2.0.0": "- Next.\n",
 	} {
-		notes, err := exec.Command("../scripts/release-notes", version, changelog).Output()
+		notes, err := exec.Command("../scripts/release-notes", version, changelog, os.DevNull).Output()
 		require.NoError(t, err)
 		assert.Equal(t, want, string(notes), version)
 	}
@@ -32,18 +32,19 @@ func TestReleaseNotes(t *testing.T) {
 	require.Error(t, exec.Command("../scripts/release-notes", "v2.0.0", changelog).Run())
 }
 
-func TestReleaseNotesBeginWithTheUpgradeSteps(t *testing.T) {
+func TestReleaseNotesEndWithTheUpgradeSteps(t *testing.T) {
 	t.Parallel()
-	changelog := filepath.Join(t.TempDir(), "CHANGELOG.md")
-	const text = "## Upgrade steps\n\n### To Unreleased\n\n- C.\n\n### To v1.1.0\n\n- B.\n\n### To v1.0.0\n\n- A.\n\n" +
-		"## Unreleased\n\n- Third.\n\n## v1.1.0\n\n- Second.\n\n## v1.0.0\n\n- First.\n"
-	require.NoError(t, os.WriteFile(changelog, []byte(text), 0o600))
+	changelog, upgrading := filepath.Join(t.TempDir(), "CHANGELOG.md"), filepath.Join(t.TempDir(), "upgrading.md")
+	const news = "## Unreleased\n\n- Third.\n\n## v1.1.0\n\n- Second.\n\n## v1.0.0\n\n- First.\n"
+	const steps = "## Upgrade steps\n\n### To Unreleased\n\n- C.\n\n### To v1.1.0\n\n- B.\n\n### To v1.0.0\n\n- A.\n"
+	require.NoError(t, os.WriteFile(changelog, []byte(news), 0o600))
+	require.NoError(t, os.WriteFile(upgrading, []byte(steps), 0o600))
 	for version, want := range map[string]string{
-		"v1.0.0": "### Upgrade steps\n\n- A.\n\n- First.\n",
-		"v1.1.0": "### Upgrade steps\n\n- B.\n\n- Second.\n",
-		"v2.0.0": "### Upgrade steps\n\n- C.\n\n- Third.\n",
+		"v1.0.0": "- First.\n\n### Upgrade steps\n\n- A.\n",
+		"v1.1.0": "- Second.\n\n### Upgrade steps\n\n- B.\n",
+		"v2.0.0": "- Third.\n\n### Upgrade steps\n\n- C.\n",
 	} {
-		notes, err := exec.Command("../scripts/release-notes", version, changelog).Output()
+		notes, err := exec.Command("../scripts/release-notes", version, changelog, upgrading).Output()
 		require.NoError(t, err)
 		assert.Equal(t, want, string(notes), version)
 	}

@@ -43,8 +43,10 @@ func TestPagesIncludeFoldersButNoDependencies(t *testing.T) {
 }
 
 func TestOnlyTheNewestReleaseIsCurrent(t *testing.T) {
-	const changelog = "## Upgrade steps\n### To v2\na\n### To v1\nb\n## v2\n### Added\nc\n## v1\n### Added\nd"
-	assert.Equal(t, "## Upgrade steps\n### To v2\na\n\n\n## v2\n### Added\nc\n\n\n", newestRelease(changelog))
+	const changelog = "## v2, today\n### Added\na\n## v1\n### Added\nb"
+	assert.Equal(t, "## v2, today\n### Added\na\n\n\n", newestRelease(changelog))
+	const steps = "## A\n### To v2\na\n### To v1\nb\n## B\nc\n### To v2\nd\n### To v1\ne"
+	assert.Equal(t, "## A\n### To v2\na\n\n\n## B\nc\n### To v2\nd\n\n", newestRelease(steps))
 }
 
 func TestFaultsHavePositionsAndExceptionsMustBeNeeded(t *testing.T) {

@@ -1,6 +1,7 @@
 package prose
 
 import (
+	"cmp"
 	"io/fs"
 	"os"
 	"path"
@@ -16,14 +17,18 @@ import (
 	"hubbub/test/helpers/logcapture"
 )
 
-// Changelog is the only page that also describes earlier releases.
-const Changelog = "CHANGELOG.md"
+// Only these pages also describe earlier releases.
+const (
+	Changelog    = "CHANGELOG.md"
+	UpgradeSteps = "docs/operate/upgrading.md"
+	UpgradeNotes = "docs/reference/upgrade-notes.md"
+)
 
 var (
 	// notSource matches the folders of dependencies, build output and tools.
 	notSource = regexp.MustCompile(`^bin$|(^|/)(dist|node_modules|test-results|playwright-report|\.[^/]+)$`)
-	// release matches the headings of the changelog. Its groups are the upgrade steps to a release, and a release.
-	release = regexp.MustCompile(`^(?:(### To )|## Upgrade steps|(## ))`)
+	// release matches the heading of a release or of the upgrade to it, and captures the release's name.
+	release = regexp.MustCompile(`^(?:##|### To) (Unreleased|v\d[^,\s]*)`)
 
 	root  = sync.OnceValues(findRoot)
 	files = sync.OnceValues(listFiles)
@@ -67,31 +72,28 @@ func Pages(t testing.TB) (pages []Page) {
 	return pages
 }
 
-// Current returns what describes the present product: [Pages] without the changelog's earlier releases.
+// Current returns what describes the present product: [Pages] without the sections on earlier releases.
 func Current(t testing.TB) []Page {
 	t.Helper()
 	pages := Pages(t)
 	for i, page := range pages {
-		if page.File == Changelog {
+		if page.File == Changelog || page.File == UpgradeSteps || page.File == UpgradeNotes {
 			pages[i] = Parse(page.File, newestRelease(page.Text))
 		}
 	}
 	return pages
 }
 
-// newestRelease empties the lines of a changelog that belong to earlier releases or to the upgrade steps to them.
-func newestRelease(changelog string) string {
-	lines := strings.Split(changelog, "\n")
-	steps, releases, earlier := 0, 0, false
+// newestRelease empties a page's sections on other releases than the first that it names.
+func newestRelease(text string) string {
+	lines := strings.Split(text, "\n")
+	newest, earlier := "", false
 	for i, line := range lines {
-		switch found := release.FindStringSubmatch(line); {
-		case found == nil:
-		case found[1] != "":
-			steps++
-			earlier = steps > 1
-		case found[2] != "":
-			releases++
-			earlier = releases > 1
+		if found := release.FindStringSubmatch(line); found != nil {
+			newest = cmp.Or(newest, found[1])
+			earlier = found[1] != newest
+		} else if strings.HasPrefix(line, "## ") {
+			earlier = false
 		}
 		if earlier {
 			lines[i] = ""
