@@ -309,7 +309,7 @@ bench-go: ## Benchmarks: Go microbenchmarks, with allocations
 	go test -run='^$$' -bench=. -benchmem ./...
 
 .PHONY: sizes
-sizes: $(VERSITYGW) ## Benchmarks: Measure the cost at scale for docs/reference/limits.md; SIZES=Rooms for some, KEEP=FOLDER to reuse data (25 min)
+sizes: $(VERSITYGW) ## Benchmarks: Measure the cost at scale for test/sizes/README.md; SIZES=Rooms for some, KEEP=FOLDER to reuse data (25 min)
 	VERSITYGW=$(CURDIR)/$(VERSITYGW) go test ./test/sizes -run='^$$' -bench='$(or $(SIZES),.)' -benchtime=1x -timeout=60m $(if $(KEEP),-keep=$(abspath $(KEEP)))
 
 .PHONY: faults

@@ -1,5 +1,5 @@
 // Package sizes measures the server's CPU time per operation and its memory at ten times the usual scale. The results
-// are in docs/reference/limits.md.
+// are in README.md.
 //
 //	make sizes
 //	make sizes SIZES=History/posts=1000000 KEEP=/tmp/sizes
