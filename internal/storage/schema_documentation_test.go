@@ -12,7 +12,7 @@ import (
 	"hubbub/test/helpers/logcapture"
 )
 
-// TestSchemaPageNamesEveryTable compares the tables in the manual with those of a migrated database.
+// TestSchemaPageNamesEveryTable compares the tables in README.md with those of a migrated database.
 func TestSchemaPageNamesEveryTable(t *testing.T) {
 	t.Parallel()
 	database.Each(t, func(t *testing.T, db *storage.DB) {
@@ -28,14 +28,14 @@ func TestSchemaPageNamesEveryTable(t *testing.T) {
 		var tables string
 		database.Scan(t, db, &tables, query)
 		require.ElementsMatch(t, append(strings.Fields(tables), onlyInOtherDatabase), documentedTables(t),
-			"list A is the database, list B docs/contribute/schema.md")
+			"list A is the database, list B README.md")
 	})
 }
 
 // documentedTables returns the names in the second column of the page's section "Tables".
 func documentedTables(t *testing.T) []string {
 	t.Helper()
-	_, section, _ := strings.Cut(logcapture.File(t, "../../docs/contribute/schema.md"), "\n## Tables\n")
+	_, section, _ := strings.Cut(logcapture.File(t, "README.md"), "\n## Tables\n")
 	section, _, _ = strings.Cut(section, "\n## ")
 	code := regexp.MustCompile("`(\\w+)`")
 	var names []string
