@@ -73,7 +73,7 @@ func (s *Service) begin(ctx context.Context, c caller.Caller, in beginParams) (c
 		return nil, err
 	}
 	heardIn, err := scopeOf(c, in)
-	if err := cmp.Or(err, s.mayJoin(own, c.Seat, heardIn)); err != nil {
+	if err := cmp.Or(err, mayTalk(own), s.mayJoin(own, c.Seat, heardIn)); err != nil {
 		return nil, err
 	}
 	client, err := s.clientOf(c)

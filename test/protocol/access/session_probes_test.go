@@ -70,8 +70,9 @@ func sessionProbes() []probe {
 		{
 			name:   "aside",
 			params: `"to":["$peer"],"offer":$offer`,
-			right:  may(speaking.who.and(whisperers), speaking.stoppedBy|block),
-			after:  func(w *world) { w.actor.call("leave_aside", object{"aside": w.last.field("aside", "id")}) },
+			// A moderator who is a listener has no voice either.
+			right: may(speaking.who.and(whisperers).and(not(roles(listener))), speaking.stoppedBy|block),
+			after: func(w *world) { w.actor.call("leave_aside", object{"aside": w.last.field("aside", "id")}) },
 		},
 		{name: "join_aside", params: `"aside":"unknown","offer":"v=0"`, right: always, passes: 404},
 		{name: "speak_aside", params: `"aside":"unknown","speaking":true`, right: always, passes: 404},
