@@ -1,6 +1,7 @@
 package server
 
 import (
+	"hubbub/api/caller"
 	"hubbub/service/admin/moderation"
 	"hubbub/service/admin/roomaccess"
 	"hubbub/service/admin/timeouts"
@@ -11,6 +12,7 @@ import (
 
 func addModeration(b *base, users userArea, rooms roomArea, endpoint *signaling.Server) {
 	moderator := moderation.New(moderation.Config{
+		SeatOf:        func(s caller.Seat) moderation.Seat { return signaling.LiveSeat(s) },
 		Rooms:         rooms.live,
 		Catalog:       rooms.catalog,
 		Mutes:         rooms.catalog,

@@ -10,17 +10,11 @@ import (
 	"hubbub/api/wire"
 	"hubbub/room"
 	"hubbub/room/live"
-	"hubbub/service/admin/moderation"
 	"hubbub/service/chat/conversation"
-	"hubbub/service/chat/roomchat"
 	"hubbub/service/chat/whisper"
 	"hubbub/service/integration/bots"
 	"hubbub/service/media/agent"
-	"hubbub/service/media/broadcast"
-	"hubbub/service/media/caption"
-	"hubbub/service/media/recording"
 	"hubbub/service/voice/call"
-	"hubbub/service/voice/remotecontrol"
 	"hubbub/service/voice/roomcatalog"
 	"hubbub/signaling"
 )
@@ -90,15 +84,8 @@ func (e *event[T]) all() []func(T) {
 	return nil
 }
 
-// These services need more of a caller's seat than [caller.Seat] has, and assert it at run time.
+// These services need more of a client's connection than online.Conn has, and assert it at run time.
 var (
-	_ agent.Seat         = (*live.Seat)(nil)
-	_ agent.Conn         = (*wire.Conn)(nil)
-	_ broadcast.Seat     = (*live.Seat)(nil)
-	_ caption.Seat       = (*live.Seat)(nil)
-	_ moderation.Seat    = (*live.Seat)(nil)
-	_ recording.Seat     = (*live.Seat)(nil)
-	_ remotecontrol.Seat = (*live.Seat)(nil)
-	_ roomchat.Seat      = (*live.Seat)(nil)
-	_ whisper.Conn       = (*wire.Conn)(nil)
+	_ agent.Conn   = (*wire.Conn)(nil)
+	_ whisper.Conn = (*wire.Conn)(nil)
 )

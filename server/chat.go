@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"hubbub/api/caller"
 	"hubbub/api/endpoint"
 	"hubbub/api/identity"
 	"hubbub/internal/policy"
@@ -191,6 +192,7 @@ func addEmoji(b *base, chat chatArea) {
 
 func addRoomChat(b *base, rooms roomArea, chat chatArea) {
 	cfg := roomchat.Config{
+		SeatOf:   func(s caller.Seat) roomchat.Seat { return signaling.LiveSeat(s) },
 		Announce: rooms.live.Announce,
 		OnMessage: func(m roomchat.Message) {
 			b.back.messageSent.emit(

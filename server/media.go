@@ -6,6 +6,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
+	"hubbub/api/caller"
 	"hubbub/api/grants"
 	"hubbub/api/identity"
 	"hubbub/internal/policy"
@@ -33,7 +34,11 @@ func newSpeech(b *base) speechArea {
 		return min(levels[policy.TranscriptionSetting](""), policy.MembersOnly)
 	}
 	engine := stt.New(b.cfg.Transcription, b.metrics, b.log)
-	cfg := caption.Config{Metrics: b.metrics, Tasks: b.tasks}
+	cfg := caption.Config{
+		SeatOf:  func(s caller.Seat) caption.Seat { return signaling.LiveSeat(s) },
+		Metrics: b.metrics,
+		Tasks:   b.tasks,
+	}
 	if engine != nil {
 		cfg.Transcribe = engine.Transcribe
 	}
@@ -53,7 +58,7 @@ func newMedia(
 	b *base, users userArea, speech speechArea, rooms roomArea, endpoint *signaling.Server, chat chatArea,
 ) mediaArea {
 	addRecordings(b, users, speech, rooms, chat)
-	agents := agent.New(b.hub.Of, b.tasks)
+	agents := agent.New(b.hub.Of, func(s caller.Seat) agent.Seat { return signaling.LiveSeat(s) }, b.tasks)
 	b.metrics.count("voice_agents", "Connections of bots that exchange audio as PCM.", agents.Count)
 	b.add(agents.Module())
 	return mediaArea{
@@ -79,7 +84,13 @@ func addRecordings(b *base, users userArea, speech speechArea, rooms roomArea, c
 		})
 		wakeTranscriber, checkTranscript = transcripts.Wake, transcripts.Check
 	}
-	control := &recording.Control{DB: b.cfg.Storage, Rooms: rooms.live, Catalog: rooms.catalog, Log: b.log}
+	control := &recording.Control{
+		SeatOf:  func(s caller.Seat) recording.Seat { return signaling.LiveSeat(s) },
+		DB:      b.cfg.Storage,
+		Rooms:   rooms.live,
+		Catalog: rooms.catalog,
+		Log:     b.log,
+	}
 	var recorder live.Recorder
 	if chat.maxRecordingDuration() > 0 { // switching this on or off needs a restart
 		control.Recordings = recording.New(b.ctx, recording.Config{
@@ -109,6 +120,7 @@ func newBroadcasts(
 ) *broadcast.Service {
 	auth := endpoint.Auth()
 	broadcasts := broadcast.New(b.ctx, broadcast.Config{
+		SeatOf:         func(s caller.Seat) broadcast.Seat { return signaling.LiveSeat(s) },
 		Nodes:          b.cfg.Nodes,
 		NewAudience:    b.cfg.SFU.NewAudience,
 		Rooms:          rooms.live,

@@ -3,9 +3,11 @@ package server
 import (
 	"context"
 
+	"hubbub/api/caller"
 	"hubbub/room/live"
 	"hubbub/service/admin/reports"
 	"hubbub/service/chat/conversation"
+	"hubbub/signaling"
 )
 
 var _ reports.Seat = (*live.Seat)(nil)
@@ -15,6 +17,7 @@ func newReports(
 	b *base, users userArea, hooks webhooks, rooms roomArea, conversations *conversation.Service,
 ) *reports.Service {
 	cfg := reports.Config{
+		SeatOf:        func(s caller.Seat) reports.Seat { return signaling.LiveSeat(s) },
 		DB:            b.cfg.Storage,
 		Hub:           b.hub,
 		Guard:         users.access,

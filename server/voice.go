@@ -134,6 +134,7 @@ func callRecord(c call.Call, duration time.Duration) conversation.Call {
 
 func newRemoteControl(b *base, users userArea, auth *signaling.Auth) *remotecontrol.Service {
 	remote := remotecontrol.New(b.ctx, remotecontrol.Config{
+		SeatOf:  func(s caller.Seat) remotecontrol.Seat { return signaling.LiveSeat(s) },
 		Records: users.records,
 		Hub:     b.hub,
 		Access:  users.access,

@@ -208,13 +208,16 @@ func (s *session) LeftRoom(name string, reason room.LeaveReason) {
 // Ended implements [live.Client].
 func (s *session) Ended() { s.sessions.end(s) }
 
+// LiveSeat returns the implementation of a seat. Every [caller.Seat] in the server has this one.
+func LiveSeat(seat caller.Seat) *live.Seat { return seat.(*live.Seat) }
+
 // sessionOf returns the session of a seat that belongs to an [online.Client]. A seat taken from a room may have
 // another kind of [live.Client]; see [Sessions.inRoom].
-func sessionOf(seat caller.Seat) *session { return seat.(*live.Seat).Client().(*session) }
+func sessionOf(seat caller.Seat) *session { return LiveSeat(seat).Client().(*session) }
 
 // ViewerOf returns the current user of a seat. A participant without a session has no grants. It does not block.
 func ViewerOf(seat caller.Seat) caller.Viewer {
-	if s, ok := seat.(*live.Seat).Client().(*session); ok {
+	if s, ok := LiveSeat(seat).Client().(*session); ok {
 		return caller.Viewer{Identity: s.identity(), Network: s.network}
 	}
 	return caller.Viewer{}

@@ -5,7 +5,8 @@ import "hubbub/room"
 // Seat is a session's room membership. It is safe for concurrent use, and comparable: each session has one seat for
 // life. No method waits for the network, but all except Connected and Notify take the room's lock.
 //
-// A service that needs more declares its own interface and asserts it. Package server checks that at compile time.
+// A service that needs more declares its own interface, and a function in its configuration that converts to it. The
+// compiler checks that conversion in package server, and archlint refuses type assertions.
 type Seat interface {
 	// Room returns the name of the current room, or "".
 	Room() string

@@ -1,6 +1,6 @@
-// Command archlint checks the rules of docs/contribute/architecture.md that an import linter cannot express: services form no
-// cycle and hold no other service's structs, heavy libraries stay behind their adapters, and service packages stay
-// small. `make lint` runs it in the repository's root.
+// Command archlint checks the rules of docs/contribute/architecture.md that an import linter cannot express: services
+// form no cycle, hold no other service's structs and assert no seat's type, heavy libraries stay behind their adapters,
+// and service packages stay small. `make lint` runs it in the repository's root.
 package main
 
 import (
@@ -31,7 +31,8 @@ func run(ctx context.Context, printSizes bool) error {
 		}
 	}
 	violations := slices.Concat(
-		checkCycles(packages), checkFields(packages), checkAdapters(packages), checkBudgets(packages),
+		checkCycles(packages), checkFields(packages), checkSeats(packages), checkAdapters(packages),
+		checkBudgets(packages),
 	)
 	for _, v := range violations {
 		fmt.Println(v)

@@ -78,6 +78,14 @@ func TestFields(t *testing.T) {
 	}
 }
 
+func TestSeats(t *testing.T) {
+	for expression, violations := range map[string]int{
+		"c.Seat.(Seat)": 1, "seat.(KeySeat)": 1, "cfg.SeatOf(c.Seat)": 0, "conn.(*net.UDPConn)": 0,
+	} {
+		require.Len(t, checkSeats([]*pkg{parsed(t, push, "var _ = "+expression)}), violations, expression)
+	}
+}
+
 func TestBudgets(t *testing.T) {
 	sized := func(a, b, c int64) []*pkg {
 		return []*pkg{

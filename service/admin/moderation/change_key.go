@@ -11,12 +11,6 @@ import (
 	"hubbub/room"
 )
 
-// KeySeat is what change_key needs of a [caller.Seat] in addition.
-type KeySeat interface {
-	// ChangeKey waits for the room's owner node, which checks the participant's authority.
-	ChangeKey(ctx context.Context, q room.KeyChangeRequest) error
-}
-
 type changeKeyParams struct {
 	// Derived from the room's current key, as in `join`.
 	KeyID string `json:"keyId"`
@@ -77,9 +71,9 @@ func (s *Service) changeKey(ctx context.Context, c caller.Request, in changeKeyP
 			return nil, err
 		}
 	}
-	if err := c.Seat.(KeySeat).ChangeKey(ctx, q); err != nil {
+	if err := s.cfg.SeatOf(c.Seat).ChangeKey(ctx, q); err != nil {
 		return nil, err
 	}
 	c.LogAction("room link changed", "room", name, "by", c.User.ID, "removed", len(excluded))
-	return moderationResult{Unsaved: seatOf(c).Unsaved()}, nil
+	return moderationResult{Unsaved: s.cfg.SeatOf(c.Seat).Unsaved()}, nil
 }

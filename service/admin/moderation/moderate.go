@@ -135,7 +135,7 @@ func (s *Service) applyThen(
 			o.Target = s.cfg.Rooms.FindUser(name, user).ID
 		}
 		o.Admin = o.Rank >= policy.Moderator
-		err = seatOf(c).Moderate(ctx, o, done)
+		err = s.cfg.SeatOf(c.Seat).Moderate(ctx, o, done)
 	}
 	if err != nil {
 		return err

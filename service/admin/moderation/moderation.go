@@ -89,12 +89,15 @@ type Seat interface {
 	SetQuality(ctx context.Context, quality int, admin bool) error
 	// SetSpeech changes an ephemeral room's language and vocabulary.
 	SetSpeech(ctx context.Context, admin bool, change func(room.Speech) (room.Speech, error)) error
+	// ChangeKey replaces the key of an end-to-end encrypted room.
+	ChangeKey(ctx context.Context, q room.KeyChangeRequest) error
 }
-
-func seatOf(c caller.Request) Seat { return c.Seat.(Seat) }
 
 // Config holds the dependencies of a Service.
 type Config struct {
+	// SeatOf returns the same seat with the methods of [Seat].
+	SeatOf func(caller.Seat) Seat
+
 	Rooms   Rooms
 	Catalog Catalog
 	Mutes   Mutes

@@ -34,7 +34,7 @@ func (s *Service) closeRoom(ctx context.Context, c caller.Request, in caller.Roo
 			return err
 		}
 		o.Target, o.Admin = s.cfg.Rooms.FindUser(name, user).ID, c.RankIn(name) >= policy.Moderator
-		return seatOf(c).Moderate(ctx, o, func(_ live.Person, r live.Receipt) { last = r })
+		return s.cfg.SeatOf(c.Seat).Moderate(ctx, o, func(_ live.Person, r live.Receipt) { last = r })
 	}
 	removed := 0
 	for range closeRounds {

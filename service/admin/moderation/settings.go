@@ -58,7 +58,7 @@ func (s *Service) setQuality(ctx context.Context, c caller.Request, in setQualit
 	if err := s.cfg.Quality.CheckQuality(in.Quality); err != nil {
 		return nil, err
 	}
-	if err := seatOf(c).SetQuality(ctx, in.Quality, c.RankIn(name) >= policy.Moderator); err != nil {
+	if err := s.cfg.SeatOf(c.Seat).SetQuality(ctx, in.Quality, c.RankIn(name) >= policy.Moderator); err != nil {
 		return nil, err
 	}
 	return struct{}{}, nil
@@ -81,7 +81,7 @@ func (s *Service) setCaptionSettings(ctx context.Context, c caller.Request, in c
 			return s.cfg.SetSpeech(ctx, c.Caller, name, in.Language, in.Vocabulary)
 		})
 	}
-	err := seatOf(c).SetSpeech(ctx, c.RankIn(name) >= policy.Moderator, func(now room.Speech) (room.Speech, error) {
+	err := s.cfg.SeatOf(c.Seat).SetSpeech(ctx, c.RankIn(name) >= policy.Moderator, func(now room.Speech) (room.Speech, error) {
 		return caller.ChangeSpeech(now, in.Language, in.Vocabulary)
 	})
 	if err != nil {

@@ -155,7 +155,7 @@ func (s *Service) subjectOf(ctx context.Context, c caller.Caller, in reportParam
 		r.Target = reportdb.User{ID: in.User, Name: names[in.User]}
 		return r, err
 	case conversation == "":
-		r.Target, r.Message, err = copyChat(c, in.Seq)
+		r.Target, r.Message, err = s.copyChat(c, in.Seq)
 	default:
 		r.Target, r.Message, err = s.copyPost(ctx, conversation, in.Seq)
 	}
@@ -175,14 +175,14 @@ func (s *Service) copyPost(ctx context.Context, conversation string, seq int) (r
 }
 
 // copyChat copies a message of the caller's ephemeral room.
-func copyChat(c caller.Caller, seq int) (reportdb.User, string, error) {
+func (s *Service) copyChat(c caller.Caller, seq int) (reportdb.User, string, error) {
 	switch {
 	case c.Seat.Room() == "":
 		return reportdb.User{}, "", wire.Conflict("not in a room: name the message's conversation")
 	case c.Seat.Encrypted():
 		return reportdb.User{}, "", caller.NeedsPlaintext("reporting a message")
 	}
-	found, err := c.Seat.(Seat).History(seq+1, 0, 1)
+	found, err := s.cfg.SeatOf(c.Seat).History(seq+1, 0, 1)
 	if err != nil {
 		return reportdb.User{}, "", err
 	}

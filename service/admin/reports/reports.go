@@ -53,6 +53,9 @@ type Rooms interface {
 
 // Config holds the dependencies of a Service. Only OnReport may be nil.
 type Config struct {
+	// SeatOf returns the same seat with the methods of [Seat].
+	SeatOf func(caller.Seat) Seat
+
 	DB            *storage.DB
 	Hub           *online.Hub
 	Guard         caller.Guard

@@ -45,7 +45,7 @@ func (s *Service) chat(ctx context.Context, c caller.Request, in chatParams) (an
 		return s.announce(ctx, c, name, in.Text, in.Nonce)
 	}
 	who, network := c.Identity, c.QuotaKey.Network
-	return nil, seatOf(c).SendChat(ctx, in.Text, in.Nonce, who.Bot, func(m live.Posted) {
+	return nil, s.cfg.SeatOf(c.Seat).SendChat(ctx, in.Text, in.Nonce, who.Bot, func(m live.Posted) {
 		c.Reply(resultOf(m))
 		if !who.Bot && !encrypted && s.cfg.OnMessage != nil {
 			s.cfg.OnMessage(Message{From: who.User, Text: in.Text, Room: name, ID: m.ID, Network: network})
@@ -95,7 +95,7 @@ func (s *Service) history(ctx context.Context, c caller.Request, in historyParam
 	default:
 		after = *in.After
 	}
-	kept, err := seatOf(c).History(before, after, limit)
+	kept, err := s.cfg.SeatOf(c.Seat).History(before, after, limit)
 	if err != nil {
 		return nil, err
 	}

@@ -34,8 +34,6 @@ type Seat interface {
 	History(before, after, limit int) ([]room.Message, error)
 }
 
-func seatOf(c caller.Request) Seat { return c.Seat.(Seat) }
-
 // Message is a plaintext message that a human has sent to an ephemeral room.
 type Message struct {
 	ID      string
@@ -47,6 +45,9 @@ type Message struct {
 
 // Config holds the dependencies of a Service.
 type Config struct {
+	// SeatOf returns the same seat with the methods of [Seat].
+	SeatOf func(caller.Seat) Seat
+
 	// Conversations is nil without a database.
 	Conversations Conversations
 	// Announce sends a message to a room on any node. It fails with [live.ErrEmptyRoom] if nobody is in it.

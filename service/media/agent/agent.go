@@ -46,6 +46,7 @@ type Conn interface {
 // Service serves the agents of this node. It is safe for concurrent use.
 type Service struct {
 	clientsOf func(user string) []*online.Client
+	seatOf    func(caller.Seat) Seat
 	tasks     *task.Group
 	permits   *quota.Pool
 
@@ -54,9 +55,10 @@ type Service struct {
 }
 
 // New returns a Service. clientsOf returns a user's connections to this node.
-func New(clientsOf func(user string) []*online.Client, tasks *task.Group) *Service {
+func New(clientsOf func(user string) []*online.Client, seatOf func(caller.Seat) Seat, tasks *task.Group) *Service {
 	return &Service{
-		clientsOf: clientsOf, tasks: tasks, permits: quota.NewPool(maxStreams), streams: make(map[string]*stream),
+		clientsOf: clientsOf, seatOf: seatOf, tasks: tasks,
+		permits: quota.NewPool(maxStreams), streams: make(map[string]*stream),
 	}
 }
 
@@ -116,7 +118,7 @@ func (s *Service) open(_ context.Context, r caller.Request, in openAudioParams) 
 	if !s.permits.Acquire(r.QuotaKey, 1) {
 		return nil, wire.Unavailable("this node has too many connections with audio, or too many of yours")
 	}
-	seat := r.Seat.(Seat) //nolint:forcetypeassert // checked in package server
+	seat := s.seatOf(r.Seat)
 	if err := seat.BecomeAgent(); err != nil {
 		s.permits.Release(r.QuotaKey, 1)
 		return nil, err

@@ -16,6 +16,7 @@ import (
 	"sync"
 	"time"
 
+	"hubbub/api/caller"
 	"hubbub/api/grants"
 	"hubbub/api/identity"
 	"hubbub/cluster/rpc"
@@ -43,6 +44,9 @@ const (
 
 // Config configures a Service. Only DB and Page may be nil.
 type Config struct {
+	// SeatOf returns the same seat with the methods of [Seat].
+	SeatOf func(caller.Seat) Seat
+
 	Nodes   rpc.Peers
 	Rooms   Rooms
 	State   RoomState

@@ -95,8 +95,8 @@ func (ks *keyStore) list(ctx context.Context, name string) ([]room.BroadcastKey,
 // that takes access away succeeds even while the database is unavailable.
 func (ks *keyStore) change(ctx context.Context, name string, seat caller.Seat, c room.BroadcastChange) error {
 	r, persistent := ks.cfg.Catalog.Find(name)
-	if seat, inside := seat.(Seat); !persistent && inside {
-		return seat.ChangeBroadcast(ctx, c)
+	if !persistent && seat != nil {
+		return ks.cfg.SeatOf(seat).ChangeBroadcast(ctx, c)
 	}
 	keys, _ := ks.list(ctx, name) // without them, none works here
 	ctx, cancel := context.WithTimeout(ctx, mirror.WriteTimeout)

@@ -59,7 +59,7 @@ type settingsResult struct {
 func (s *Service) settingsOf(ctx context.Context, c caller.Caller, name string) (any, error) {
 	result := settingsResult{StreamKeys: []streamKeyObject{}, Unsaved: s.keys.hasUnsaved(name)}
 	if _, persistent := s.cfg.Catalog.Find(name); !persistent && c.Seat.Room() == name {
-		result.Unsaved = c.Seat.(Seat).Unsaved()
+		result.Unsaved = s.cfg.SeatOf(c.Seat).Unsaved()
 	}
 	if c.May(policy.ViewBroadcast, caller.Target{Room: name}) != nil {
 		return result, nil //nolint:nilerr // a host in a timeout may revoke, but not see

@@ -16,6 +16,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
+	"hubbub/api/caller"
 	"hubbub/internal/quota"
 	"hubbub/internal/task"
 	"hubbub/room/live"
@@ -32,6 +33,9 @@ const (
 
 // Config configures a Service.
 type Config struct {
+	// SeatOf returns the same seat with the methods of [Seat].
+	SeatOf func(caller.Seat) Seat
+
 	// Transcribe returns the words of an utterance, or "" if it has none. pcm is mono at utterance.Rate. It blocks until
 	// ctx ends at the latest, and returns stt.ErrBusy if it is overloaded, or a *stt.QuotaError. If it is nil, captions
 	// come only from clients.

@@ -91,8 +91,6 @@ type Seat interface {
 	SendCaption(compose func(own room.Participant, model *room.Room) (live.Caption, error)) error
 }
 
-func seatOf(c caller.Caller) Seat { return c.Seat.(Seat) }
-
 type captionsParams struct {
 	Enabled bool `json:"enabled"`
 }
@@ -102,12 +100,12 @@ type captionsParams struct {
 // them. Repeat it after each `join`.
 func (s *Service) captions(ctx context.Context, c caller.Caller, in captionsParams) (caller.Continuation, error) {
 	name := c.Seat.Room()
-	if in.Enabled && name != "" && !seatOf(c).Captions().Wanted {
+	if in.Enabled && name != "" && !s.cfg.SeatOf(c.Seat).Captions().Wanted {
 		if wait := s.starts.Admit(c.Received, roomNetwork{name, c.QuotaKey.Network}); wait > 0 {
 			return nil, wire.RateLimited(wait)
 		}
 	}
-	announced, err := seatOf(c).WatchCaptions(in.Enabled, s.permitOf(c))
+	announced, err := s.cfg.SeatOf(c.Seat).WatchCaptions(in.Enabled, s.permitOf(c))
 	if err != nil {
 		return nil, err
 	}
@@ -172,7 +170,7 @@ func (s *Service) sendCaption(_ context.Context, c caller.Caller, in sendParams)
 	if wait := s.byNetwork.Admit(c.Received, c.QuotaKey.Network); wait > 0 {
 		return nil, wire.RateLimited(wait)
 	}
-	err := seatOf(c).SendCaption(func(own room.Participant, model *room.Room) (live.Caption, error) {
+	err := s.cfg.SeatOf(c.Seat).SendCaption(func(own room.Participant, model *room.Room) (live.Caption, error) {
 		speaker, err := speakerOf(in.Participant, own, model)
 		if err != nil {
 			return live.Caption{}, err

@@ -45,7 +45,9 @@ func TestOnlyStartingCaptionsIsRateLimited(t *testing.T) {
 		"turning off":    {fakeSeat{room: "tea"}, false, attempts},
 		"in a call":      {fakeSeat{room: room.CallPrefix + "1"}, true, startBurst},
 	} {
-		s := New(t.Context(), Config{Metrics: prometheus.NewRegistry()})
+		s := New(t.Context(), Config{
+			Metrics: prometheus.NewRegistry(), SeatOf: func(caller.Seat) Seat { return tc.seat },
+		})
 		c, accepted := caller.Caller{Seat: tc.seat, Received: time.Now()}, 0
 		for range attempts {
 			if _, err := s.captions(t.Context(), c, captionsParams{Enabled: tc.enabled}); err == nil {

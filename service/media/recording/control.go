@@ -14,6 +14,9 @@ import (
 // Control is the part of the feature that works while recording is switched off: another node may be recording a room,
 // and an earlier run may have left unposted recordings. It is safe for concurrent use.
 type Control struct {
+	// SeatOf returns the same seat with the methods of [Seat].
+	SeatOf func(caller.Seat) Seat
+
 	DB      *storage.DB // only Forget needs it
 	Rooms   Rooms
 	Catalog Catalog
@@ -55,7 +58,7 @@ func (ctl *Control) record(ctx context.Context, c caller.Caller, in recordParams
 	if c.Seat.Encrypted() {
 		return nil, caller.NeedsPlaintext("recording")
 	}
-	return ctl.switchRecording(ctx, c, c.Seat.(Seat), in)
+	return ctl.switchRecording(ctx, c, ctl.SeatOf(c.Seat), in)
 }
 
 // switchRecording starts or stops a recording for a caller who may do so.

@@ -61,6 +61,7 @@ func record(ctx context.Context, ctl *Control, seat *fakeSeat, in recordParams) 
 		}
 	})
 	c := caller.Caller{Identity: identity.Member(identity.User{ID: "ada"}, "", false), Seat: seat, Guard: guard}
+	ctl.SeatOf = func(caller.Seat) Seat { return seat }
 	return ctl.Module().Methods[0].Begin(ctx, c, json.RawMessage(wire.Encode(in)))
 }
 

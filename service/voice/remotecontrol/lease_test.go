@@ -35,6 +35,7 @@ func TestExpiredPressMutesOnlyIfItOpenedTheMicrophone(t *testing.T) {
 		seat := new(fakeSeat)
 		held := &lease{client: &online.Client{Seat: seat}, opened: opened}
 		s := &Service{ctx: t.Context(), leases: map[string]*lease{"ada": held}}
+		s.cfg.SeatOf = func(caller.Seat) Seat { return seat }
 		s.expire("ada", held)
 		assert.Equal(t, want, seat.changes)
 		assert.Empty(t, s.leases)

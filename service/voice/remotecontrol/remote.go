@@ -62,6 +62,9 @@ type Access interface {
 
 // Config holds the dependencies of a Service. All are required.
 type Config struct {
+	// SeatOf returns the same seat with the methods of [Seat].
+	SeatOf func(caller.Seat) Seat
+
 	Records *records.Store
 	Hub     *online.Hub
 	Access  Access
@@ -264,7 +267,8 @@ func (s *Service) expire(user string, l *lease) {
 	}
 	ctx, cancel := context.WithTimeout(s.ctx, muteTimeout)
 	defer cancel()
-	if err := l.client.Seat.(Seat).Update(ctx, room.Change{Muted: new(true)}, func(room.Participant) {}); err != nil {
+	seat := s.cfg.SeatOf(l.client.Seat)
+	if err := seat.Update(ctx, room.Change{Muted: new(true)}, func(room.Participant) {}); err != nil {
 		s.cfg.Log.Debug("failed to mute after an expired press", "user", user, "err", err) // usually, they have left
 	}
 }
