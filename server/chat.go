@@ -23,6 +23,7 @@ import (
 	"hubbub/service/chat/push"
 	"hubbub/service/chat/roomchat"
 	"hubbub/service/chat/whisper"
+	"hubbub/service/chat/whisper/whispersend"
 	"hubbub/service/integration/bots"
 	"hubbub/service/media/recording/mixdown"
 	"hubbub/service/media/transcript"
@@ -53,11 +54,16 @@ func newChat(b *base, users userArea, hooks webhooks, rooms roomArea, endpoint *
 		b.add(b.cfg.Translator.Module())
 	}
 	if !b.hasDatabase() {
-		b.add(newWhispers(b, rooms, b.cfg.Inbox, nil).Module(nil), files.Disabled())
+		whispers := newWhispers(b, rooms, whisper.Config{Inbox: b.cfg.Inbox})
+		b.add(whispersend.Module(whispers, nil), whispers.Module(), files.Disabled())
 		return chatArea{}
 	}
 	inbox := whisper.NewDatabase(b.cfg.Storage, whisper.DefaultLimits(), time.Now)
-	whispers := newWhispers(b, rooms, inbox, b.cfg.Inbox)
+	whispers := newWhispers(b, rooms, whisper.Config{
+		Inbox:    inbox,
+		Legacy:   b.cfg.Inbox,
+		Messages: conversation.Reviser{Posts: postdb.Finder{DB: b.cfg.Storage}, Hub: b.hub},
+	})
 	area := chatArea{
 		inbox:       inbox,
 		files:       newFileStore(b),
@@ -108,10 +114,10 @@ func newChat(b *base, users userArea, hooks webhooks, rooms roomArea, endpoint *
 	}
 	conversations := conversation.New(b.ctx, cfg)
 	area.conversations = conversations
-	whispers.SetMessageStore(conversations)
 	b.back.retentionChanged.subscribe(func(struct{}) { conversations.Store().Sweep() })
 	b.metrics.count("waiting_posts", "Messages buffered while the database is unavailable.", conversations.Buffered)
-	b.add(conversations.Module(endpoint.Auth().QuotaNetwork), whispers.Module(conversations))
+	b.add(conversations.Module(endpoint.Auth().QuotaNetwork))
+	b.add(whispersend.Module(whispers, conversations), whispers.Module())
 	addFiles(b, endpoint.Auth(), area)
 	addEmoji(b, area)
 	addBots(b, rooms, conversations)
@@ -119,17 +125,12 @@ func newChat(b *base, users userArea, hooks webhooks, rooms roomArea, endpoint *
 	return area
 }
 
-func newWhispers(b *base, rooms roomArea, inbox, legacy whisper.Inbox) *whisper.Whispers {
-	return whisper.New(b.ctx, whisper.Config{
-		Nodes:     b.cfg.Nodes,
-		Inbox:     inbox,
-		Legacy:    legacy,
-		Hub:       b.hub,
-		ProcessOf: rooms.live.NodeOf,
-		Tasks:     b.tasks,
-		Counts:    b.metrics.counters("signaling_whispers_total", "Whispers sent, by status.", "status"),
-		Log:       b.log,
-	})
+// newWhispers completes a configuration that has the stores.
+func newWhispers(b *base, rooms roomArea, cfg whisper.Config) *whisper.Whispers {
+	cfg.Nodes, cfg.Hub, cfg.ProcessOf = b.cfg.Nodes, b.hub, rooms.live.NodeOf
+	cfg.Tasks, cfg.Log = b.tasks, b.log
+	cfg.Counts = b.metrics.counters("signaling_whispers_total", "Whispers sent, by status.", "status")
+	return whisper.New(b.ctx, cfg)
 }
 
 // newFileStore returns nil if uploads are disabled.

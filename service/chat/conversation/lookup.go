@@ -33,7 +33,7 @@ func (s *Service) Message(ctx context.Context, conversation string, seq int) (po
 		return postdb.Post{}, err
 	}
 	ref := postdb.Ref{Conversation: id, Seq: seq}
-	posts, err := s.store.At(ctx, []postdb.Ref{ref})
+	posts, err := postdb.Finder{DB: s.Storage}.At(ctx, []postdb.Ref{ref})
 	post, found := posts[ref]
 	if err == nil && (!found || post.Deleted) {
 		err = postdb.ErrNotFound

@@ -227,7 +227,7 @@ func (w *Whispers) sendBacklog(to *Device, todo work) bool {
 	if !todo.needsSync {
 		pending = upTo(pending, todo.queued)
 	}
-	if to.client.ReadsConversations && w.messages != nil {
+	if to.client.ReadsConversations && w.Messages != nil {
 		pending = w.skipDirectMessages(to, pending)
 	}
 	for batch := range slices.Chunk(to.withOlder(pending, todo.queued), reviseBatchSize) {
@@ -346,10 +346,10 @@ func (w *Whispers) skipDirectMessages(to *Device, pending []Whisper) (others []W
 
 // revise returns whispers with their current text and settles those that were deleted.
 func (w *Whispers) revise(user string, batch []Whisper) ([]Whisper, error) {
-	if w.messages == nil {
+	if w.Messages == nil {
 		return batch, nil
 	}
-	now, err := w.messages.Revise(w.ctx, batch)
+	now, err := w.Messages.Revise(w.ctx, batch)
 	if err != nil || len(now) == len(batch) {
 		return now, err
 	}

@@ -28,14 +28,16 @@ import (
 	"hubbub/internal/task"
 )
 
-// Config holds the dependencies of Whispers. Only Legacy may be nil.
+// Config holds the dependencies of Whispers. Only Legacy and Messages may be nil.
 type Config struct {
 	Nodes rpc.Peers
 	Inbox Inbox
 	// Legacy is the inbox of an earlier release, which nodes of that release may still write to. This node only reads
 	// and settles it.
 	Legacy Inbox
-	Hub    *online.Hub
+	// Messages makes deliveries reflect edits and deletions, if whispers are stored as direct messages.
+	Messages MessageStore
+	Hub      *online.Hub
 	// ProcessOf returns the process that a room participant is connected to, if known.
 	ProcessOf func(room, user string) (node.Process, bool)
 	Tasks     *task.Group            // owns all goroutines
@@ -54,7 +56,6 @@ type Whispers struct {
 	settled    settled
 	readers    chan struct{}             // semaphore for concurrent inbox reads
 	downSince  atomic.Pointer[time.Time] // when an inbox read failed; nil once awaitInbox has succeeded
-	messages   MessageStore              // nil if whispers are not stored as direct messages
 
 	mu       sync.Mutex
 	lastSend map[string]chan struct{} // by sender: closed once their last whisper has reached the other nodes
@@ -66,10 +67,6 @@ type MessageStore interface {
 	// fails while the database is unavailable.
 	Revise(ctx context.Context, waiting []Whisper) ([]Whisper, error)
 }
-
-// SetMessageStore makes deliveries reflect edits and deletions of the corresponding messages. It must be called before
-// the first connection.
-func (w *Whispers) SetMessageStore(messages MessageStore) { w.messages = messages }
 
 const (
 	// storeTimeout limits an inbox write while a client waits.

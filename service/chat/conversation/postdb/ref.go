@@ -16,14 +16,17 @@ type Ref struct {
 	Seq          int
 }
 
+// Finder looks up single posts. It needs no running [Store].
+type Finder struct{ DB *storage.DB }
+
 // At returns the referenced posts that are still retained, including deleted ones.
-func (s *Store) At(ctx context.Context, refs []Ref) (found map[Ref]Post, err error) {
+func (f Finder) At(ctx context.Context, refs []Ref) (found map[Ref]Post, err error) {
 	hits := make([]hit, len(refs))
 	for i, p := range refs {
 		hits[i] = hit{conversation: p.Conversation, seq: p.Seq}
 	}
 	found = make(map[Ref]Post, len(refs))
-	err = s.cfg.DB.Read(ctx, func(q storage.Querier) error {
+	err = f.DB.Read(ctx, func(q storage.Querier) error {
 		posts, err := findAll(ctx, q, hits)
 		for _, p := range posts {
 			found[Ref{p.Conversation, p.Seq}] = p.Post
@@ -34,8 +37,8 @@ func (s *Store) At(ctx context.Context, refs []Ref) (found map[Ref]Post, err err
 }
 
 // FindByNonce returns the direct message sent with a nonce, or false if it is not stored (yet).
-func (s *Store) FindByNonce(ctx context.Context, from, to, nonce string) (ref Ref, found bool, err error) {
-	err = s.cfg.DB.Read(ctx, func(q storage.Querier) error {
+func (f Finder) FindByNonce(ctx context.Context, from, to, nonce string) (ref Ref, found bool, err error) {
+	err = f.DB.Read(ctx, func(q storage.Querier) error {
 		people, err := person.FindAll(ctx, q, []string{from, to})
 		if err != nil || people[from] == 0 || people[to] == 0 {
 			return err

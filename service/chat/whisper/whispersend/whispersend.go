@@ -1,26 +1,45 @@
-package whisper
+// Package whispersend serves the whisper method. With a database, a whisper becomes a direct message, and package
+// conversation has it delivered. Without one, it goes straight to package whisper. Delivery thus never calls back into
+// conversations.
+package whispersend
 
 import (
 	"context"
-	"slices"
 
 	"hubbub/api/caller"
 	"hubbub/api/identity"
-	"hubbub/api/online"
+	"hubbub/api/module"
 	"hubbub/api/wire"
 	"hubbub/internal/policy"
+	"hubbub/internal/quota"
+	"hubbub/service/chat/whisper"
 )
+
+// Whispers delivers whispers.
+type Whispers interface {
+	// Send is [whisper.Whispers.Send].
+	Send(ctx context.Context, m whisper.Whisper, stored bool, quotaKey quota.Key) (whisper.Outgoing, error)
+}
 
 // DirectMessages stores whispers as messages of the two users' conversation.
 type DirectMessages interface {
-	// Whisper queues the message without blocking. The continuation stores and delivers it, and returns a [Result].
+	// Whisper queues the message without blocking. The continuation stores and delivers it, and returns a
+	// [whisper.Result].
 	Whisper(c caller.Caller, to, text, nonce string, files []string) (caller.Continuation, error)
 }
 
-// methods handles the whisper methods.
 type methods struct {
-	whispers *Whispers
-	direct   DirectMessages // nil without a database
+	whispers Whispers
+	direct   DirectMessages
+}
+
+// Module returns the whisper method. direct is nil without a database.
+func Module(whispers Whispers, direct DirectMessages) module.Module {
+	m := &methods{whispers: whispers, direct: direct}
+	return module.Module{
+		Topic:   "Whispers and calls",
+		Methods: []caller.Method{caller.ServeInline[whisper.Result]("whisper", policy.Whisper, m.sendWhisper)},
+	}
 }
 
 type whisperParams struct {
@@ -70,8 +89,8 @@ func (m *methods) sendWhisper(ctx context.Context, c caller.Request, in whisperP
 	}
 	// Send returns once the whisper is stored, which preserves order. Only the wait for an acknowledgement runs in the
 	// background.
-	sent, err := m.whispers.Send(ctx, Whisper{
-		ID: ID(c.User.ID, to, nonce), From: c.User.ID, FromName: c.User.Name, To: to, Text: text,
+	sent, err := m.whispers.Send(ctx, whisper.Whisper{
+		ID: whisper.ID(c.User.ID, to, nonce), From: c.User.ID, FromName: c.User.Name, To: to, Text: text,
 		Room: c.Seat.RoomWith(to), Time: c.Received, Network: c.Network,
 	}, false, c.QuotaKey)
 	if err != nil {
@@ -79,30 +98,5 @@ func (m *methods) sendWhisper(ctx context.Context, c caller.Request, in whisperP
 		return nil, err
 	}
 	c.FinishLater(func() (any, error) { return sent.Wait(ctx) }, sent.Release)
-	return nil, nil
-}
-
-type ackParams struct {
-	// The whisper's id.
-	Whisper string `json:"whisper"`
-}
-
-// ack acknowledges a whisper for all the user's devices. It may be sent as a notification.
-func (m *methods) ack(ctx context.Context, c caller.Request, in ackParams) (any, error) {
-	clients := m.whispers.Hub.Of(c.User.ID)
-	i := slices.IndexFunc(clients, func(own *online.Client) bool { return own.Session == c.Session })
-	if i < 0 {
-		return nil, wire.WebSocketOnly("ack")
-	}
-	device := deviceOf(clients[i])
-	// The device may disconnect immediately.
-	ctx = context.WithoutCancel(ctx)
-	settle := func() (any, error) {
-		return struct{}{}, m.whispers.Acknowledge(ctx, device, in.Whisper)
-	}
-	if c.Reserve() != nil {
-		return settle() // too much runs in the background: later requests wait for this one
-	}
-	c.FinishLater(settle, func() {})
 	return nil, nil
 }
