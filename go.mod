@@ -2,7 +2,7 @@ module hubbub
 
 go 1.26.0
 
-// The DTLS certificates of FFmpeg 8.0 have a random, possibly negative serial number. See docs/operate/security.md.
+// The DTLS certificates of FFmpeg 8.0 have a random, possibly negative serial number. See docs/reference/security.md.
 godebug x509negativeserial=1
 
 require (

@@ -39,7 +39,7 @@ type chaosRoom struct {
 }
 
 // TestChaos repeatedly injects one or more faults, and checks the guarantees of
-// docs/operate/cluster/failure-modes.md and the protocol after each recovery. Without root it injects no partitions.
+// docs/reference/cluster.md and the protocol after each recovery. Without root it injects no partitions.
 func TestChaos(t *testing.T) {
 	wait.Slow(t)
 	t.Parallel()
