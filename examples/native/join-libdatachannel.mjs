@@ -20,7 +20,7 @@ const pc = new datachannel.PeerConnection("me", { iceServers: [], disableAutoNeg
 const microphone = new datachannel.Audio("microphone", "SendOnly");
 microphone.addOpusCodec(111);
 microphone.addSSRC(1, "me");
-const sending = pc.addTrack(microphone); // sending.sendMessageBinary sends an RTP packet of Opus
+export const sending = pc.addTrack(microphone); // sending.sendMessageBinary sends an RTP packet of Opus
 const slot = new datachannel.Audio("slot", "RecvOnly");
 slot.addOpusCodec(111);
 const receiving = pc.addTrack(slot);
