@@ -6,7 +6,8 @@ import { basename, join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { API_KEY } from "../src/access-token.ts";
+import { accessToken, API_KEY, signToken } from "../src/access-token.ts";
+import { readExample } from "../src/example.ts";
 import { expect, test, type PersonOptions } from "../src/fixtures.ts";
 import { expectToHear, expectToHearEachOther } from "../src/hearing.ts";
 import type { Person } from "../src/person.ts";
@@ -89,6 +90,62 @@ test("the package provides the element as a module and as a single file", async 
   } finally {
     await Promise.all([shop.stop(), own.stop()]);
   }
+});
+
+test.describe("the manual's examples", () => {
+  const IMPORTS = '<script type="importmap">{"imports": {"@hubbub/client": "/index.js"}}</script>';
+  let site: Site;
+  let server: Server;
+
+  test.beforeAll(async () => {
+    await run("tar", ["-xzf", tarball], { cwd: scratch });
+    site = await Site.start(join(scratch, "package"));
+    server = await Server.start({ flags: [`--origin=${site.origin}`, `--api-key=${API_KEY.id}:${API_KEY.secret}`] });
+  });
+
+  test.afterAll(() => Promise.all([site?.stop(), server?.stop()]));
+
+  /** Opens the page as the user of that token. */
+  async function open(person: Person, token: string, page: string): Promise<void> {
+    site.pages.set("/", `<!doctype html>${IMPORTS}${page.replace("https://voice.example.org", server.url)}`);
+    person.watch.allow(new RegExp(`^request to another host: \\w+://${new URL(server.url).host}/`));
+    await person.page.route("**/voice-token", (route) => route.fulfill({ body: token }));
+    await person.page.goto(site.origin);
+  }
+
+  test("join a room and list its participants", async ({ person }) => {
+    const script = await readExample("integrate/typescript.md", "Join a room");
+    const page = `<button>Join</button><output></output><script type="module">${script}</script>`;
+    const [ada, ben] = [await person("Ada", { origin: site.origin }), await person("Ben", { origin: site.origin })];
+    for (const one of [ada, ben]) {
+      await open(one, accessToken(one.name, one.name, "speaker", "support"), page);
+      await button(one, "Join").click();
+      await expect(one.page.getByRole("status")).toContainText(one.name);
+    }
+    await expect(ada.page.getByRole("status")).toHaveText("Ada, Ben");
+    await expectToHearEachOther(ada, ben);
+  });
+
+  test("let a customer call support", async ({ person }) => {
+    const page = await readExample("integrate/support-call.md", "Add the page");
+    const [ada, ben] = [await person("Ada", { origin: site.origin }), await person("Ben", { origin: site.origin })];
+    const expectStatus = async (text: string) => {
+      for (const one of [ada, ben]) await expect(one.page.getByRole("status")).toHaveText(text);
+    };
+    const customer = { sub: "customer:42", name: "Ada", hubbub: { call: true, contacts: ["support:*"] } };
+    await open(ada, signToken(customer), page);
+    await open(ben, signToken({ sub: "support:ben", name: "Ben" }), page);
+    await expectStatus("Ready");
+
+    await button(ada, "Call support").click();
+    await expectStatus("Call from Ada: ringing");
+    await expect(button(ada, "Answer")).toBeHidden();
+    await button(ben, "Answer").click();
+    await expectToHearEachOther(ada, ben);
+    await button(ada, "Hang up").click();
+    await expectStatus("Call from Ada: ended");
+    await expectToHear(ben, []);
+  });
 });
 
 test.describe("the React example", () => {

@@ -10,13 +10,13 @@ export function accessToken(
   role: "listener" | "speaker" | "host" = "speaker",
   room = "*",
 ): string {
+  return signToken({ sub: user, name, hubbub: { room, role, whisper: "any", call: true, list: true } });
+}
+
+/** Signs these claims as an access token that is valid for an hour. */
+export function signToken(claims: object): string {
   const part = (value: object) => Buffer.from(JSON.stringify(value)).toString("base64url");
-  const claims = {
-    sub: user,
-    name,
-    exp: Math.floor(Date.now() / 1000) + 3600,
-    hubbub: { room, role, whisper: "any", call: true, list: true },
-  };
-  const signed = `${part({ alg: "HS256", typ: "JWT", kid: API_KEY.id })}.${part(claims)}`;
+  const exp = Math.floor(Date.now() / 1000) + 3600;
+  const signed = `${part({ alg: "HS256", typ: "JWT", kid: API_KEY.id })}.${part({ ...claims, exp })}`;
   return `${signed}.${createHmac("sha256", API_KEY.secret).update(signed).digest("base64url")}`;
 }
