@@ -2,7 +2,6 @@ package grants
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"time"
 
@@ -22,48 +21,33 @@ func nextChange(ctx context.Context, q storage.Querier) (number int64, err error
 }
 
 func (t *Table) decisionsSince(ctx context.Context, after int64) (b mirror.Batch[decision], err error) {
-	err = t.cfg.DB.Read(ctx, func(q storage.Querier) error {
-		if err := q.QueryRowContext(ctx, `SELECT last FROM grant_changes`).
-			Scan(&b.Last); err != nil ||
-			b.Last == after {
+	err = t.cfg.DB.Read(ctx, func(q storage.Querier) (err error) {
+		b.Last, err = storage.One[int64](ctx, q, `SELECT last FROM grant_changes`)
+		if err != nil || b.Last == after {
 			return err
 		}
-		return storage.Each(ctx, q, `SELECT room, id, issuer, revoked_at, kept_at FROM grants WHERE changed > $1`,
-			[]any{after}, func(scan func(...any) error) error {
-				var d decision
-				var issuer []byte
-				if err := scan(&d.Room, &d.ID, &issuer, &d.RevokedAt, &d.KeptAt); err != nil {
-					return err
-				}
-				err := json.Unmarshal(issuer, &d.Issuer)
-				b.Rows = append(b.Rows, d)
-				return err
+		b.Rows, err = storage.All(ctx, q, `SELECT room, id, issuer, revoked_at, kept_at FROM grants WHERE changed > $1`,
+			[]any{after},
+			func(d *decision) []any {
+				return []any{&d.Room, &d.ID, storage.JSON(&d.Issuer), &d.RevokedAt, &d.KeptAt}
 			})
+		return err
 	})
 	return b, err
 }
 
-func readRows(ctx context.Context, q storage.Querier, condition string, args ...any) (map[ref]Grant, error) {
+func readRows(ctx context.Context, from storage.Reader, condition string, args ...any) (map[ref]Grant, error) {
 	rows := make(map[ref]Grant)
-	err := storage.Each(
-		ctx,
-		q,
+	err := storage.Each(ctx, from,
 		`SELECT room, id, kind, issuer, created_at, expires_at, uses, used_at, issued, passed_from
-		FROM grants WHERE id <> '*' AND `+condition,
-		args,
+		FROM grants WHERE id <> '*' AND `+condition, args,
 		func(scan func(...any) error) error {
 			var g Grant
-			var issuer []byte
-			if err := scan(
-				&g.Room, &g.ID, &g.Kind, &issuer, &g.CreatedAt, &g.Expires, &g.Uses, &g.LastUse, &g.issued, &g.from,
-			); err != nil {
-				return err
-			}
-			err := json.Unmarshal(issuer, &g.Issuer)
+			err := scan(&g.Room, &g.ID, &g.Kind, storage.JSON(&g.Issuer), &g.CreatedAt, &g.Expires, &g.Uses, &g.LastUse,
+				&g.issued, &g.from)
 			rows[g.ref()] = g
 			return err
-		},
-	)
+		})
 	if err != nil {
 		return nil, fmt.Errorf("read grants: %w", err)
 	}
@@ -72,12 +56,8 @@ func readRows(ctx context.Context, q storage.Querier, condition string, args ...
 
 // HasUnlisted reports whether a room may have working invitations of an earlier release, which stored none.
 func (t *Table) HasUnlisted(ctx context.Context, room string) (has bool, err error) {
-	err = t.cfg.DB.Read(ctx, func(q storage.Querier) error {
-		return q.QueryRowContext(ctx, `SELECT EXISTS (SELECT 1 FROM grants WHERE room = $1 AND id = $2 AND revoked_at = 0)`,
-			room, allInvitations).
-			Scan(&has)
-	})
-	return has, err
+	return storage.One[bool](ctx, t.cfg.DB,
+		`SELECT EXISTS (SELECT 1 FROM grants WHERE room = $1 AND id = $2 AND revoked_at = 0)`, room, allInvitations)
 }
 
 // counts are the rows that count against a new one.

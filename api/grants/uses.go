@@ -139,18 +139,9 @@ func (t *Table) UsesBy(ctx context.Context, users []string) ([]User, error) {
 }
 
 func (t *Table) users(ctx context.Context, condition string, args ...any) (all []User, err error) {
-	err = t.cfg.DB.Read(ctx, func(q storage.Querier) error {
-		all = nil
-		return storage.Each(ctx, q, `SELECT p.id, p.name, p.guest <> 0, u.id FROM grant_users u
-			JOIN people p ON p.key = u.person WHERE `+condition+` ORDER BY u.at DESC`, args,
-			func(scan func(...any) error) error {
-				var u User
-				err := scan(&u.ID, &u.Name, &u.Guest, &u.Grant)
-				all = append(all, u)
-				return err
-			})
-	})
-	return all, err
+	return storage.All(ctx, t.cfg.DB, `SELECT p.id, p.name, p.guest <> 0, u.id FROM grant_users u
+		JOIN people p ON p.key = u.person WHERE `+condition+` ORDER BY u.at DESC`, args,
+		func(u *User) []any { return []any{&u.ID, &u.Name, &u.Guest, &u.Grant} })
 }
 
 // UserData exports the invitations that a user has created. An erasure revokes what has their rights for good, since a

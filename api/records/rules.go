@@ -207,12 +207,8 @@ func (t transaction) checkUnique(ctx context.Context, r Record) error {
 	err := storage.Each(ctx, t, `SELECT owner, subject, value FROM records WHERE `+isLive, []any{string(r.Kind), t.now},
 		func(scan func(...any) error) error {
 			var other Record
-			if err := scan(
-				&other.Owner,
-				&other.Subject,
-				&other.Value,
-			); err != nil ||
-				identity.NameKey(other.Value) != key {
+			err := scan(&other.Owner, &other.Subject, &other.Value)
+			if err != nil || identity.NameKey(other.Value) != key {
 				return err
 			}
 			taken, kept = true, kept || other.Owner == r.Owner && other.Subject == r.Subject

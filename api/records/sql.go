@@ -66,10 +66,9 @@ func (t transaction) eraseWriter(ctx context.Context, user string) error {
 
 // since returns the records changed after a change number.
 func (s *Store) since(ctx context.Context, after int64) (b mirror.Batch[Record], err error) {
-	if err := s.cfg.DB.Read(ctx, func(q storage.Querier) error {
-		if err := q.QueryRowContext(ctx, `SELECT last FROM record_changes`).
-			Scan(&b.Last); err != nil ||
-			b.Last == after {
+	if err := s.cfg.DB.Read(ctx, func(q storage.Querier) (err error) {
+		b.Last, err = storage.One[int64](ctx, q, `SELECT last FROM record_changes`)
+		if err != nil || b.Last == after {
 			return err
 		}
 		return storage.Each(ctx, q,
@@ -92,9 +91,6 @@ func (s *Store) since(ctx context.Context, after int64) (b mirror.Batch[Record],
 
 // sweep removes the rows that expired or were deleted long enough ago for all nodes to have noticed.
 func (s *Store) sweep(ctx context.Context) error {
-	return s.cfg.DB.Write(ctx, func(q storage.Querier) error {
-		_, err := q.ExecContext(ctx, `DELETE FROM records WHERE expires_at > 0 AND expires_at < $1`,
-			time.Now().Add(-mirror.TombstoneRetention).UnixMilli())
-		return err
-	})
+	return s.cfg.DB.Exec(ctx, `DELETE FROM records WHERE expires_at > 0 AND expires_at < $1`,
+		time.Now().Add(-mirror.TombstoneRetention).UnixMilli())
 }

@@ -52,7 +52,7 @@ func ReadBackup(file string, f func(Querier) error) error {
 		return err
 	}
 	defer db.Close() //nolint:errcheck // nothing was written
-	return f(db)
+	return f(traced{db, "sqlite"})
 }
 
 // EditBackup calls f with a backup to change. Its schema is not migrated, so that an older version can still use it.

@@ -119,7 +119,7 @@ func (db *DB) MissingSchema(ctx context.Context) (missing []string, err error) {
 		return nil, err
 	}
 	defer fresh.Close() //nolint:errcheck // in memory
-	wanted, err := queryTexts(ctx, fresh.reads, sqliteObjects)
+	wanted, err := Column[string](ctx, fresh, sqliteObjects)
 	if err != nil {
 		return nil, err
 	}
@@ -131,19 +131,16 @@ func (db *DB) MissingSchema(ctx context.Context) (missing []string, err error) {
 				object == "table post_ids"
 		})
 	}
-	err = db.Read(ctx, func(q Querier) error {
-		present, err := queryTexts(ctx, q, query)
-		missing = slices.DeleteFunc(wanted, func(object string) bool { return slices.Contains(present, object) })
-		return err
-	})
+	present, err := Column[string](ctx, db, query)
 	if err != nil {
 		return nil, fmt.Errorf("read the schema: %w", err)
 	}
-	return missing, nil
+	return slices.DeleteFunc(wanted, func(object string) bool { return slices.Contains(present, object) }), nil
 }
 
 func quoteName(name string) string { return `"` + strings.ReplaceAll(name, `"`, `""`) + `"` }
 
+// queryTexts is [Column], except that it also returns the rows before an error, which describe the damage.
 func queryTexts(ctx context.Context, q Querier, query string) (texts []string, err error) {
 	err = Each(ctx, q, query, nil, func(scan func(...any) error) error {
 		var text string

@@ -6,7 +6,8 @@ import (
 	"sync"
 )
 
-// preparedReads is a Querier that prepares each query of QueryContext once. Closing the database frees the statements.
+// preparedReads is a connection that prepares each query of QueryContext once. Closing the database frees the
+// statements.
 type preparedReads struct {
 	*sql.DB
 

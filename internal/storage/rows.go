@@ -92,18 +92,3 @@ func pad(args []any, width int) []any {
 	}
 	return args
 }
-
-// Each runs a query and calls f for each row.
-func Each(ctx context.Context, q Querier, query string, args []any, f func(scan func(...any) error) error) error {
-	rows, err := q.QueryContext(ctx, query, args...)
-	if err != nil {
-		return err
-	}
-	defer rows.Close() //nolint:errcheck // rows.Err has it
-	for rows.Next() {
-		if err := f(rows.Scan); err != nil {
-			return err
-		}
-	}
-	return rows.Err()
-}

@@ -1,5 +1,6 @@
 // Package storage opens the database: SQLite for one node, or PostgreSQL for a cluster. [DB.Read] and [DB.Write] run
-// queries. The schema is in the migrations directory, and each feature has its own queries.
+// queries, and [One], [Column], [Map], [All] and [Each] scan their rows. The schema is in the migrations directory, and
+// each feature has its own queries.
 //
 // Both databases take the same SQL with few exceptions. Placeholders are $1, $2 and so on, numbered in order of first
 // use. Times are Unix milliseconds.
@@ -99,8 +100,19 @@ func (db *DB) Close() error {
 	return err
 }
 
-// Querier runs queries.
+// Reader is what a query reads from: a [DB], or the [Querier] of a running Read or Write.
+type Reader interface {
+	Read(ctx context.Context, f func(Querier) error) error
+}
+
+// Querier runs queries. Its Read calls f with the Querier itself.
 type Querier interface {
+	Reader
+	connection
+}
+
+// connection is the part of [sql.DB] and [sql.Tx] that runs queries.
+type connection interface {
 	ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error)
 	QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error)
 	QueryRowContext(ctx context.Context, query string, args ...any) *sql.Row
@@ -133,6 +145,14 @@ func (db *DB) Write(ctx context.Context, f func(Querier) error) error {
 			return db.classify(ctx, err)
 		}
 	}
+}
+
+// Exec runs one statement as a Write.
+func (db *DB) Exec(ctx context.Context, statement string, args ...any) error {
+	return db.Write(ctx, func(q Querier) error {
+		_, err := q.ExecContext(ctx, statement, args...)
+		return err
+	})
 }
 
 func (db *DB) transact(ctx context.Context, f func(Querier) error) error {

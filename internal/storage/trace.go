@@ -14,10 +14,13 @@ import (
 
 // traced adds a span for each query to the request's trace.
 type traced struct {
-	Querier
+	connection
 
 	system string
 }
+
+// FromSQLite returns a Querier for a transaction of a SQLite file that is not open as a [DB].
+func FromSQLite(tx *sql.Tx) Querier { return traced{tx, "sqlite"} }
 
 // system is the kind of database as OpenTelemetry names it.
 func (db *DB) system() string {
@@ -42,10 +45,13 @@ func failureOf(err error) string {
 	return "failed"
 }
 
+// Read implements [Querier].
+func (t traced) Read(_ context.Context, f func(Querier) error) error { return f(t) }
+
 // ExecContext implements [Querier].
 func (t traced) ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error) {
 	ctx, done := tracing.Query(ctx, t.system, query)
-	result, err := t.Querier.ExecContext(ctx, query, args...)
+	result, err := t.connection.ExecContext(ctx, query, args...)
 	done(failureOf(err))
 	return result, err
 }
@@ -53,7 +59,7 @@ func (t traced) ExecContext(ctx context.Context, query string, args ...any) (sql
 // QueryContext implements [Querier]. The span does not cover reading the rows.
 func (t traced) QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error) {
 	ctx, done := tracing.Query(ctx, t.system, query)
-	rows, err := t.Querier.QueryContext(ctx, query, args...)
+	rows, err := t.connection.QueryContext(ctx, query, args...)
 	done(failureOf(err))
 	return rows, err
 }
@@ -61,7 +67,7 @@ func (t traced) QueryContext(ctx context.Context, query string, args ...any) (*s
 // QueryRowContext implements [Querier].
 func (t traced) QueryRowContext(ctx context.Context, query string, args ...any) *sql.Row {
 	ctx, done := tracing.Query(ctx, t.system, query)
-	row := t.Querier.QueryRowContext(ctx, query, args...)
+	row := t.connection.QueryRowContext(ctx, query, args...)
 	done(failureOf(row.Err()))
 	return row
 }

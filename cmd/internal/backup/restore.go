@@ -285,10 +285,8 @@ const auditSchema = 106
 
 // audit adds an entry, unless the database is older than the audit log.
 func audit(ctx context.Context, db *storage.DB, action string, details map[string]any) error {
-	var version int64
-	if err := db.Read(ctx, func(q storage.Querier) error {
-		return q.QueryRowContext(ctx, `SELECT max(version_id) FROM schema`).Scan(&version)
-	}); err != nil || version < auditSchema {
+	version, err := storage.One[int64](ctx, db, `SELECT max(version_id) FROM schema`)
+	if err != nil || version < auditSchema {
 		return err
 	}
 	return auditdb.Add(ctx, db, auditdb.Event{At: time.Now(), Class: auditdb.Admin, Action: action, Details: details})

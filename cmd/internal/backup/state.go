@@ -30,8 +30,7 @@ func changeShared(ctx context.Context, db *storage.DB, name string, change func(
 		if err := db.Serialize(ctx, q, name); err != nil {
 			return err
 		}
-		var before string
-		err := q.QueryRowContext(ctx, `SELECT value FROM settings WHERE name = $1`, name).Scan(&before)
+		before, err := storage.One[string](ctx, q, `SELECT value FROM settings WHERE name = $1`, name)
 		if err != nil && !errors.Is(err, sql.ErrNoRows) {
 			return err
 		}

@@ -69,11 +69,9 @@ func problemsOf(uploads []Upload, reasons []string) (problems []Problem) {
 
 // ListUploads returns all uploads that a database references.
 func ListUploads(ctx context.Context, db *storage.DB) (uploads []Upload, err error) {
-	err = db.Read(ctx, func(q storage.Querier) error {
-		uploads, err = filedb.Blobs(ctx, q)
-		return err
+	return storage.ReadValue(ctx, db, func(q storage.Querier) ([]Upload, error) {
+		return filedb.Blobs(ctx, q)
 	})
-	return uploads, err
 }
 
 // referenced returns the keys of ListUploads.

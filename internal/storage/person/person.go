@@ -46,15 +46,13 @@ func Find(ctx context.Context, q storage.Querier, id string) (key int64, found b
 
 // Get returns a stored person, or false if there is none.
 func Get(ctx context.Context, q storage.Querier, id string) (p Person, found bool, err error) {
-	var guest int
-	err = q.QueryRowContext(ctx, `SELECT id, name, guest FROM people WHERE id = $1`, id).Scan(&p.ID, &p.Name, &guest)
+	err = q.QueryRowContext(ctx, `SELECT id, name, guest FROM people WHERE id = $1`, id).Scan(&p.ID, &p.Name, &p.Guest)
 	if errors.Is(err, sql.ErrNoRows) {
 		return p, false, nil
 	}
 	if err != nil {
 		return p, false, fmt.Errorf("find the person %s: %w", id, err)
 	}
-	p.Guest = guest != 0
 	return p, true, nil
 }
 
@@ -137,10 +135,7 @@ func GetAll(ctx context.Context, q storage.Querier, ids []string) (found map[str
 		`SELECT id, name, guest, seen_at FROM people WHERE id IN `+placeholders+` AND NOT `+isErased, args,
 		func(scan func(...any) error) error {
 			var s Seen
-			var guest int
-			var at int64
-			err := scan(&s.ID, &s.Name, &guest, &at)
-			s.Guest, s.At = guest != 0, time.UnixMilli(at)
+			err := scan(&s.ID, &s.Name, &s.Guest, storage.Time(&s.At))
 			found[s.ID] = s
 			return err
 		})

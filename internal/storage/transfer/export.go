@@ -39,7 +39,7 @@ func Export(ctx context.Context, address, file string, progress func(step string
 		return err
 	}
 	return storage.CreateBackup(ctx, file, version, func(to *sql.Tx) error {
-		kinds, err := sourceTables(ctx, to)
+		kinds, err := sourceTables(ctx, storage.FromSQLite(to))
 		if err != nil {
 			return err
 		}
@@ -64,7 +64,7 @@ func exportTable(ctx context.Context, from *pgx.Conn, to *sql.Tx, t table, progr
 	if err := from.QueryRow(ctx, `SELECT count(*) FROM `+quote(t.name)).Scan(&total); err != nil {
 		return err
 	}
-	query, err := exportQuery(ctx, to, t)
+	query, err := exportQuery(ctx, storage.FromSQLite(to), t)
 	if err != nil {
 		return err
 	}
@@ -100,7 +100,7 @@ func exportTable(ctx context.Context, from *pgx.Conn, to *sql.Tx, t table, progr
 	if err := rows.Err(); err != nil {
 		return err
 	}
-	if stored, err := countRows(ctx, to, t.name); err != nil {
+	if stored, err := countRows(ctx, storage.FromSQLite(to), t.name); err != nil {
 		return err
 	} else if stored != total {
 		return fmt.Errorf("SQLite has %d of %d rows", stored, total)
@@ -120,15 +120,11 @@ func exportQuery(ctx context.Context, to storage.Querier, t table) (string, erro
 			expressions[i] = "array_to_string(tsvector_to_array(" + expressions[i] + "), ' ')"
 		}
 	}
-	var key []string
+	key, err := storage.Column[string](ctx, to, `SELECT name FROM pragma_table_info($1) WHERE pk > 0 ORDER BY pk`,
+		t.name)
 	if slices.Contains(t.names(), "rowid") { // of a full-text index
-		key = append(key, "rowid")
+		key = slices.Insert(key, 0, "rowid")
 	}
-	err := storage.Each(ctx, to, `SELECT name FROM pragma_table_info($1) WHERE pk > 0 ORDER BY pk`, []any{t.name},
-		func(scan func(...any) error) error {
-			key = append(key, "")
-			return scan(&key[len(key)-1])
-		})
 	query := `SELECT ` + strings.Join(expressions, ", ") + ` FROM ` + quote(t.name)
 	if len(key) > 0 {
 		query += ` ORDER BY ` + quoteAll(key)

@@ -104,15 +104,8 @@ func inOrder(tables []table) (sorted []table, err error) {
 // sourceTables returns the kind of each table with data, "table" or "virtual", by name
 // (https://sqlite.org/pragma.html#pragma_table_list).
 func sourceTables(ctx context.Context, q storage.Querier) (map[string]string, error) {
-	kinds := make(map[string]string)
-	return kinds, storage.Each(ctx, q, `SELECT name, type FROM pragma_table_list
-		WHERE schema = 'main' AND type IN ('table', 'virtual') AND name NOT GLOB 'sqlite_*' AND name <> 'schema'`, nil,
-		func(scan func(...any) error) error {
-			var name, kind string
-			err := scan(&name, &kind)
-			kinds[name] = kind
-			return err
-		})
+	return storage.Map[string, string](ctx, q, `SELECT name, type FROM pragma_table_list
+		WHERE schema = 'main' AND type IN ('table', 'virtual') AND name NOT GLOB 'sqlite_*' AND name <> 'schema'`)
 }
 
 func countRows(ctx context.Context, q storage.Querier, table string) (n int64, err error) {

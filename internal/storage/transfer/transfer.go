@@ -249,22 +249,11 @@ func readerOf(
 	case kind != "table":
 		return from, fmt.Errorf("no way to read the table %s from SQLite", t.name)
 	default:
-		err := storage.Each(
-			ctx,
-			source,
-			`SELECT name FROM pragma_table_info($1)`,
-			[]any{t.name},
-			func(scan func(...any) error) error {
-				var name string
-				err := scan(&name)
-				from.Columns = append(from.Columns, name)
-				return err
-			},
-		)
+		columns, err := storage.Column[string](ctx, source, `SELECT name FROM pragma_table_info($1)`, t.name)
 		if err != nil {
 			return from, err
 		}
-		from.Rows = allRows(t.name, from.Columns)
+		from.Columns, from.Rows = columns, allRows(t.name, columns)
 	}
 	if !slices.Equal(slices.Sorted(slices.Values(from.Columns)), slices.Sorted(slices.Values(t.names()))) {
 		return from, fmt.Errorf("the table %s has the columns %v in SQLite but %v in PostgreSQL", t.name, from.Columns,
@@ -279,17 +268,12 @@ func allRows(table string, columns []string) Rows {
 		for i := range values {
 			pointers[i] = &values[i]
 		}
-		return storage.Each(
-			ctx,
-			source,
-			`SELECT `+quoteAll(columns)+` FROM `+quote(table),
-			nil,
+		return storage.Each(ctx, source, `SELECT `+quoteAll(columns)+` FROM `+quote(table), nil,
 			func(scan func(...any) error) error {
 				if err := scan(pointers...); err != nil {
 					return err
 				}
 				return emit(values...)
-			},
-		)
+			})
 	}
 }

@@ -32,11 +32,12 @@ func fullSource(t *testing.T, more ...string) (source *storage.DB, tables []stri
 	require.NoError(t, db.Close())
 	raw, err := sql.Open("sqlite", at.File) // without foreign keys, so the order is free
 	require.NoError(t, err)
-	list := func(query string, args ...any) (all []string) {
-		require.NoError(t, storage.Each(t.Context(), raw, query, args, func(scan func(...any) error) error {
-			all = append(all, "")
-			return scan(&all[len(all)-1])
-		}))
+	list := func(query string, args ...any) []string {
+		tx, err := raw.BeginTx(t.Context(), nil)
+		require.NoError(t, err)
+		all, err := storage.Column[string](t.Context(), storage.FromSQLite(tx), query, args...)
+		require.NoError(t, err)
+		require.NoError(t, tx.Commit())
 		return all
 	}
 	tables = list(`SELECT name FROM sqlite_schema WHERE type = 'table'

@@ -255,10 +255,8 @@ func (s *Service) name(ctx context.Context, readers []readerObject, ways []grant
 	for _, g := range ways {
 		givers = append(givers, g.By)
 	}
-	var stored map[string]person.Seen
-	err := s.cfg.DB.Read(ctx, func(q storage.Querier) (err error) {
-		stored, err = person.GetAll(ctx, q, slices.Compact(slices.Sorted(slices.Values(append(users, givers...)))))
-		return err
+	stored, err := storage.ReadValue(ctx, s.cfg.DB, func(q storage.Querier) (map[string]person.Seen, error) {
+		return person.GetAll(ctx, q, slices.Compact(slices.Sorted(slices.Values(append(users, givers...)))))
 	})
 	for i, r := range readers {
 		readers[i].User.Name = cmp.Or(r.User.Name, stored[r.User.ID].Name, r.User.ID)

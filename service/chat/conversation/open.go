@@ -132,10 +132,8 @@ func (s *Service) openDirect(ctx context.Context, c caller.Caller, user string) 
 
 // resolveUsers looks up users by ID. An unknown ID is an error, so that groups cannot be filled with nonexistent users.
 func (s *Service) resolveUsers(ctx context.Context, users []string) ([]person.Person, error) {
-	var known map[string]person.Seen
-	err := s.Storage.Read(ctx, func(q storage.Querier) (err error) {
-		known, err = person.GetAll(ctx, q, users)
-		return err
+	known, err := storage.ReadValue(ctx, s.Storage, func(q storage.Querier) (map[string]person.Seen, error) {
+		return person.GetAll(ctx, q, users)
 	})
 	if err != nil {
 		return nil, err

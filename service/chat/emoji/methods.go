@@ -47,11 +47,7 @@ func (s *Service) list(ctx context.Context, _ caller.Caller, _ struct{}) (caller
 		if s.cfg.Uploads == nil {
 			return result, nil
 		}
-		var all []emojidb.Emoji
-		err := s.cfg.DB.Read(ctx, func(q storage.Querier) (err error) {
-			all, err = emojidb.List(ctx, q)
-			return err
-		})
+		all, err := emojidb.List(ctx, s.cfg.DB)
 		for _, one := range all {
 			result.Emoji = append(result.Emoji, emojiObject(one))
 		}
@@ -166,11 +162,10 @@ func (s *Service) remove(ctx context.Context, c caller.Caller, in removeParams) 
 		return nil, err
 	}
 	return func() (any, error) {
-		var name string
-		if err := s.cfg.DB.Write(ctx, func(q storage.Querier) (err error) {
-			name, err = emojidb.Remove(ctx, q, in.Emoji)
-			return err
-		}); err != nil {
+		name, err := storage.WriteValue(ctx, s.cfg.DB, func(q storage.Querier) (string, error) {
+			return emojidb.Remove(ctx, q, in.Emoji)
+		})
+		if err != nil {
 			return nil, toProtocolError(err)
 		}
 		s.cfg.Uploads.Sweep()

@@ -26,9 +26,8 @@ func claim(ctx context.Context, db *storage.DB) (days int, err error) {
 			_, err := q.ExecContext(ctx, `DELETE FROM settings WHERE name = $1`, claimRow)
 			return err
 		}
-		var last string
-		err := q.QueryRowContext(ctx, `SELECT COALESCE((SELECT value FROM settings WHERE name = $1), '')`, claimRow).
-			Scan(&last)
+		last, err := storage.One[string](ctx, q, `SELECT COALESCE((SELECT value FROM settings WHERE name = $1), '')`,
+			claimRow)
 		if err != nil {
 			return err
 		}

@@ -84,17 +84,10 @@ func (in *Database) add(ctx context.Context, q storage.Querier, whispers ...Whis
 	}
 	const columns = 8
 	for from, to := range storage.Chunks(len(whispers)) {
-		done, err := q.ExecContext(
-			ctx,
-			`INSERT INTO whispers (target, id, sender, payer, sent_at, ends_at, size, body) VALUES `+
-				storage.Rows(
-					to-from,
-					slices.Repeat([]string{"$"}, columns)...)+` ON CONFLICT (target, id) DO NOTHING`,
-			rows[from*columns:to*columns]...)
-		if err != nil {
-			return 0, err
-		}
-		n, err := done.RowsAffected()
+		values := storage.Rows(to-from, slices.Repeat([]string{"$"}, columns)...)
+		n, err := storage.Affected(q.ExecContext(ctx,
+			`INSERT INTO whispers (target, id, sender, payer, sent_at, ends_at, size, body) VALUES `+values+
+				` ON CONFLICT (target, id) DO NOTHING`, rows[from*columns:to*columns]...))
 		if err != nil {
 			return 0, err
 		}
@@ -107,26 +100,13 @@ func (in *Database) add(ctx context.Context, q storage.Querier, whispers ...Whis
 // that had the most before the newest one arrived.
 func (in *Database) trim(ctx context.Context, q storage.Querier, targets []string) error {
 	placeholders, args := storage.List(targets)
-	surplus := make(map[string]int)
-	err := storage.Each(
-		ctx,
-		q,
-		fmt.Sprintf(
-			`SELECT target, count(*) FROM whispers WHERE settled = 0 AND target IN %s GROUP BY target HAVING count(*) > %d`,
-			placeholders,
-			in.limits.PerUser,
-		),
-		args,
-		func(scan func(...any) error) error {
-			var target string
-			var n int
-			err := scan(&target, &n)
-			surplus[target] = n - in.limits.PerUser
-			return err
-		},
-	)
-	for target, n := range surplus {
-		for ; n > 0 && err == nil; n-- {
+	counts, err := storage.Map[string, int](ctx, q, fmt.Sprintf(
+		`SELECT target, count(*) FROM whispers WHERE settled = 0 AND target IN %s GROUP BY target HAVING count(*) > %d`,
+		placeholders,
+		in.limits.PerUser,
+	), args...)
+	for target, n := range counts {
+		for ; n > in.limits.PerUser && err == nil; n-- {
 			_, err = q.ExecContext(ctx, `DELETE FROM whispers WHERE number = (SELECT min(number) FROM whispers
 				WHERE settled = 0 AND target = $1 AND number < (SELECT max(number) FROM whispers WHERE settled = 0 AND target = $1)
 				GROUP BY payer ORDER BY count(*) DESC, min(number) LIMIT 1)`, target)
@@ -137,21 +117,18 @@ func (in *Database) trim(ctx context.Context, q storage.Querier, targets []strin
 
 // Find returns a whisper's stored state, or the zero Deposit if it is unknown.
 func (in *Database) Find(ctx context.Context, user, id string) (d Deposit, err error) {
-	err = in.db.Read(ctx, func(q storage.Querier) error {
-		d, err = find(ctx, q, user, id)
-		return err
+	return storage.ReadValue(ctx, in.db, func(q storage.Querier) (Deposit, error) {
+		return find(ctx, q, user, id)
 	})
-	return d, err
 }
 
 func find(ctx context.Context, q storage.Querier, user, id string) (d Deposit, err error) {
-	var sent int64
 	err = q.QueryRowContext(ctx, `SELECT sent_at, settled = 1 FROM whispers WHERE target = $1 AND id = $2`, user, id).
-		Scan(&sent, &d.Settled)
+		Scan(storage.Time(&d.Time), &d.Settled)
 	if errors.Is(err, sql.ErrNoRows) {
 		return Deposit{}, nil
 	}
-	d.Time, d.Repeated = time.UnixMilli(sent), true
+	d.Repeated = true
 	return d, err
 }
 
@@ -162,16 +139,11 @@ func (in *Database) Pending(ctx context.Context, user string) ([]Whisper, error)
 
 // PendingIDs implements Inbox.
 func (in *Database) PendingIDs(ctx context.Context, user string) (ids []string, err error) {
-	err = in.db.ReadPrepared(ctx, func(q storage.Querier) error {
-		ids = nil
-		return storage.Each(ctx, q,
+	err = in.db.ReadPrepared(ctx, func(q storage.Querier) (err error) {
+		ids, err = storage.Column[string](ctx, q,
 			`SELECT id FROM whispers WHERE settled = 0 AND ends_at > $1 AND target = $2 ORDER BY number`,
-			[]any{in.now().UnixMilli(), user}, func(scan func(...any) error) error {
-				var id string
-				err := scan(&id)
-				ids = append(ids, id)
-				return err
-			})
+			in.now().UnixMilli(), user)
+		return err
 	})
 	if err != nil {
 		return nil, fmt.Errorf("list an inbox: %w", err)
@@ -209,10 +181,9 @@ func (in *Database) Settle(ctx context.Context, user string, ids ...string) (cou
 	err = in.db.Write(ctx, func(q storage.Querier) error {
 		count, freed = 0, 0
 		for _, id := range ids {
-			var size int
-			err := q.QueryRowContext(ctx, `UPDATE whispers SET settled = 1, body = '', ends_at = $1
+			size, err := storage.One[int](ctx, q, `UPDATE whispers SET settled = 1, body = '', ends_at = $1
 				WHERE target = $2 AND id = $3 AND settled = 0 AND ends_at > $4 RETURNING size`,
-				now.Add(SettledRetention).UnixMilli(), user, id, now.UnixMilli()).Scan(&size)
+				now.Add(SettledRetention).UnixMilli(), user, id, now.UnixMilli())
 			if errors.Is(err, sql.ErrNoRows) {
 				continue
 			}
@@ -243,18 +214,12 @@ func (in *Database) sweep(ctx context.Context, q storage.Querier) error {
 
 // Expire removes the whispers that were sent before a time.
 func (in *Database) Expire(ctx context.Context, before time.Time) error {
-	return in.db.Write(ctx, func(q storage.Querier) error {
-		_, err := q.ExecContext(ctx, `DELETE FROM whispers WHERE sent_at < $1`, before.UnixMilli())
-		return err
-	})
+	return in.db.Exec(ctx, `DELETE FROM whispers WHERE sent_at < $1`, before.UnixMilli())
 }
 
 // Forget removes the whispers to and from a user.
 func (in *Database) Forget(ctx context.Context, user string) error {
-	return in.db.Write(ctx, func(q storage.Querier) error {
-		_, err := q.ExecContext(ctx, `DELETE FROM whispers WHERE target = $1 OR sender = $1`, user)
-		return err
-	})
+	return in.db.Exec(ctx, `DELETE FROM whispers WHERE target = $1 OR sender = $1`, user)
 }
 
 // usage caches the total size of pending whispers. Summing it can take milliseconds, so it is refreshed at most once
@@ -295,9 +260,7 @@ func (in *Database) measure(ctx context.Context, q storage.Querier) error {
 	if err := in.sweep(ctx, q); err != nil {
 		return err
 	}
-	var used int
-	err := q.QueryRowContext(ctx, `SELECT coalesce(sum(size), 0) FROM whispers WHERE settled = 0 AND size > 0`).
-		Scan(&used)
+	used, err := storage.One[int](ctx, q, `SELECT coalesce(sum(size), 0) FROM whispers WHERE settled = 0 AND size > 0`)
 	in.usage.mu.Lock()
 	defer in.usage.mu.Unlock()
 	in.usage.used = used
@@ -325,11 +288,10 @@ func (in *Database) makeSpace(ctx context.Context, q storage.Querier, added Whis
 			in.usage.add(-added.Size())
 			return ErrFull
 		}
-		var freed int
-		err := q.QueryRowContext(ctx, `DELETE FROM whispers WHERE number = (SELECT min(oldest) FROM (
+		freed, err := storage.One[int](ctx, q, `DELETE FROM whispers WHERE number = (SELECT min(oldest) FROM (
 				SELECT min(number) AS oldest FROM whispers WHERE settled = 0 AND size > 0 AND payer = $1
 				UNION ALL SELECT min(number) FROM whispers WHERE settled = 0 AND size > 0 AND sender = $1
-			) AS theirs) RETURNING size`, largest).Scan(&freed)
+			) AS theirs) RETURNING size`, largest)
 		if errors.Is(err, sql.ErrNoRows) {
 			largest = "" // another one is the largest now
 			continue

@@ -46,10 +46,7 @@ func newKeyStore(ctx context.Context, cfg *Config) *keyStore {
 }
 
 func (ks *keyStore) read(ctx context.Context, _ int64) (batch mirror.Batch[keydb.Keys], err error) {
-	err = ks.cfg.DB.Read(ctx, func(q storage.Querier) error {
-		batch.Rows, err = keydb.All(ctx, q)
-		return err
-	})
+	batch.Rows, err = keydb.All(ctx, ks.cfg.DB)
 	return batch, err
 }
 

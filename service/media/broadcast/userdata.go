@@ -23,11 +23,8 @@ func (s *Service) userData() userdata.Provider {
 }
 
 func (ks *keyStore) export(ctx context.Context, who identity.Identity, write func(any) error) error {
-	var issued []keydb.Keys
-	if err := ks.cfg.DB.Read(ctx, func(q storage.Querier) (err error) {
-		issued, err = keydb.IssuedBy(ctx, q, who.User.ID)
-		return err
-	}); err != nil {
+	issued, err := keydb.IssuedBy(ctx, ks.cfg.DB, who.User.ID)
+	if err != nil {
 		return err
 	}
 	for _, keys := range issued {

@@ -59,11 +59,7 @@ func (r *Recordings) finish() {
 
 // finishAll finalizes all recordings that have ended or lack a recent heartbeat.
 func (r *Recordings) finishAll(ctx context.Context, now time.Time, silent, claimed time.Duration) error {
-	var over []recorddb.Recording
-	err := r.DB.Read(ctx, func(q storage.Querier) (err error) {
-		over, err = recorddb.Ended(ctx, q, now.Add(-silent), now.Add(-claimed))
-		return err
-	})
+	over, err := recorddb.Ended(ctx, r.DB, now.Add(-silent), now.Add(-claimed))
 	for _, found := range over {
 		ready, failed := r.claim(ctx, &found, now, now.Add(-claimed))
 		if failed == nil && ready {
@@ -202,11 +198,7 @@ const readBatch = 100
 // readChunks adds all chunks of a recording to the archive.
 func (r *Recordings) readChunks(ctx context.Context, of recorddb.Recording, f *archive) error {
 	for last := (recorddb.Chunk{}); ; {
-		var pieces []recorddb.Chunk
-		err := r.DB.Read(ctx, func(q storage.Querier) (err error) {
-			pieces, err = recorddb.Chunks(ctx, q, of.ID, last, readBatch)
-			return err
-		})
+		pieces, err := recorddb.Chunks(ctx, r.DB, of.ID, last, readBatch)
 		if err != nil {
 			return err
 		}

@@ -21,10 +21,7 @@ type Reader struct {
 
 // Lines returns a recording's transcript so far, in order of time.
 func (r Reader) Lines(ctx context.Context, file string) (lines []filedb.Line, err error) {
-	err = r.DB.Read(ctx, func(q storage.Querier) (err error) {
-		lines, err = postdb.TranscriptLines(ctx, q, file)
-		return err
-	})
+	lines, err = postdb.TranscriptLines(ctx, r.DB, file)
 	for i := range lines {
 		if lines[i].Gap {
 			lines[i].Text = gapText

@@ -126,36 +126,25 @@ func (r Runner) take(ctx context.Context, name string, queued row) error {
 }
 
 // load returns the queued commands by name.
-func load(ctx context.Context, db *storage.DB) (rows map[string]row, err error) {
-	err = db.Read(ctx, func(q storage.Querier) error {
-		rows = make(map[string]row)
-		return storage.Each(ctx, q, `SELECT name, value FROM settings WHERE name LIKE '`+rowPrefix+`%'`, nil,
-			func(scan func(...any) error) error {
-				var name, value string
-				var one row
-				if err := scan(&name, &value); err != nil {
-					return err
-				}
-				_ = json.Unmarshal([]byte(value), &one) // a damaged row has no time, and is discarded as too old
-				rows[name] = one
-				return nil
-			})
-	})
+func load(ctx context.Context, db *storage.DB) (map[string]row, error) {
+	values, err := storage.Map[string, string](ctx, db,
+		`SELECT name, value FROM settings WHERE name LIKE '`+rowPrefix+`%'`)
 	if err != nil {
 		return nil, fmt.Errorf("read account commands: %w", err)
+	}
+	rows := make(map[string]row)
+	for name, value := range values {
+		var one row
+		_ = json.Unmarshal([]byte(value), &one) // a damaged row has no time, and is discarded as too old
+		rows[name] = one
 	}
 	return rows, nil
 }
 
 // write runs a statement, and reports whether it has changed a row.
 func write(ctx context.Context, db *storage.DB, statement string, args ...any) (bool, error) {
-	var rows int64
-	err := db.Write(ctx, func(q storage.Querier) error {
-		result, err := q.ExecContext(ctx, statement, args...)
-		if err == nil {
-			rows, err = result.RowsAffected()
-		}
-		return err
+	rows, err := storage.WriteValue(ctx, db, func(q storage.Querier) (int64, error) {
+		return storage.Affected(q.ExecContext(ctx, statement, args...))
 	})
 	if err != nil {
 		return false, fmt.Errorf("store an account command: %w", err)

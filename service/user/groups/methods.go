@@ -107,11 +107,10 @@ func (s *Service) members(ctx context.Context, _ caller.Caller, in groupParams) 
 		return nil, err
 	}
 	return func() (any, error) {
-		var known map[string]person.Seen
-		if err := s.cfg.DB.Read(ctx, func(q storage.Querier) (err error) {
-			known, err = person.GetAll(ctx, q, s.Members(in.Group))
-			return err
-		}); err != nil {
+		known, err := storage.ReadValue(ctx, s.cfg.DB, func(q storage.Querier) (map[string]person.Seen, error) {
+			return person.GetAll(ctx, q, s.Members(in.Group))
+		})
+		if err != nil {
 			return nil, err
 		}
 		all := []memberObject{}

@@ -95,11 +95,10 @@ func (s *Service) exportUser(ctx context.Context, r *accounthttp.Request) (int, 
 		return 0, nil, err
 	}
 	// An erased user does not count, although their row stays until it is unreferenced and swept.
-	var known map[string]person.Seen
-	if err := s.cfg.DB.Read(ctx, func(q storage.Querier) (err error) {
-		known, err = person.GetAll(ctx, q, []string{user})
-		return err
-	}); err != nil {
+	known, err := storage.ReadValue(ctx, s.cfg.DB, func(q storage.Querier) (map[string]person.Seen, error) {
+		return person.GetAll(ctx, q, []string{user})
+	})
+	if err != nil {
 		return 0, nil, err
 	}
 	if len(known) == 0 {

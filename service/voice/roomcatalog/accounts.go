@@ -107,11 +107,8 @@ func (r *Rooms) IsBannedAnywhere(user string) bool {
 
 // Export calls write with the user's role in each room.
 func (r *Rooms) Export(ctx context.Context, who identity.Identity, write func(any) error) error {
-	var memberships []roomdb.Membership
-	if err := r.cfg.Storage.Read(ctx, func(q storage.Querier) (err error) {
-		memberships, err = roomdb.Memberships(ctx, q, who.User.ID)
-		return err
-	}); err != nil {
+	memberships, err := roomdb.Memberships(ctx, r.cfg.Storage, who.User.ID)
+	if err != nil {
 		return err
 	}
 	for _, p := range memberships {

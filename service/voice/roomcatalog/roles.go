@@ -54,11 +54,8 @@ func (r *Rooms) roomPeople(ctx context.Context, c caller.Caller, in roomPeoplePa
 		return nil, err
 	}
 	return func() (any, error) {
-		var found []roomdb.Member
-		if err := r.cfg.Storage.Read(ctx, func(q storage.Querier) (err error) {
-			found, err = roomdb.People(ctx, q, e.Key)
-			return err
-		}); err != nil {
+		found, err := roomdb.People(ctx, r.cfg.Storage, e.Key)
+		if err != nil {
 			return nil, err
 		}
 		people, rank := make([]personObject, len(found)), c.ReachIn(e.Name)
@@ -317,11 +314,8 @@ func (r *Rooms) roomLog(ctx context.Context, _ caller.Caller, in roomLogParams) 
 		return nil, err
 	}
 	return func() (any, error) {
-		var found []roomdb.Entry
-		if err := r.cfg.Storage.Read(ctx, func(q storage.Querier) (err error) {
-			found, err = roomdb.Log(ctx, q, e.Key, int64(before), auditPageSize)
-			return err
-		}); err != nil {
+		found, err := roomdb.Log(ctx, r.cfg.Storage, e.Key, int64(before), auditPageSize)
+		if err != nil {
 			return nil, err
 		}
 		entries := make([]logObject, len(found))

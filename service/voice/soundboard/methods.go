@@ -55,11 +55,7 @@ func (s *Sounds) playSound(ctx context.Context, c caller.Caller, in playParams) 
 var errNoSound = wire.NotFound("sound not found")
 
 func (s *Sounds) roomSounds(ctx context.Context, r roomdb.Room) (all []sounddb.Sound, err error) {
-	err = s.cfg.DB.Read(ctx, func(q storage.Querier) (err error) {
-		all, err = sounddb.List(ctx, q, r.Key)
-		return err
-	})
-	return all, err
+	return sounddb.List(ctx, s.cfg.DB, r.Key)
 }
 
 type soundsParams struct {
@@ -201,11 +197,10 @@ func (s *Sounds) remove(ctx context.Context, c caller.Caller, in removeParams) (
 		if err := c.May(policy.ModerateMessages, caller.Target{Room: in.Room}); err != nil && all[i].By != c.User.ID {
 			return nil, err
 		}
-		var found bool
-		if err := s.cfg.DB.Write(ctx, func(q storage.Querier) (err error) {
-			found, err = sounddb.Remove(ctx, q, r.Key, in.Sound)
-			return err
-		}); err != nil {
+		found, err := storage.WriteValue(ctx, s.cfg.DB, func(q storage.Querier) (bool, error) {
+			return sounddb.Remove(ctx, q, r.Key, in.Sound)
+		})
+		if err != nil {
 			return nil, err
 		}
 		if !found { // removed concurrently

@@ -173,11 +173,7 @@ const (
 
 // Export calls write with each sound that a user has added to a room.
 func (s *Sounds) Export(ctx context.Context, who identity.Identity, write func(any) error) error {
-	var all []sounddb.Added
-	err := s.cfg.DB.Read(ctx, func(q storage.Querier) (err error) {
-		all, err = sounddb.Of(ctx, q, who.User.ID)
-		return err
-	})
+	all, err := sounddb.Of(ctx, s.cfg.DB, who.User.ID)
 	for _, one := range all {
 		if err := write(one); err != nil {
 			return err

@@ -100,22 +100,8 @@ func Scan(t testing.TB, db *storage.DB, into any, query string, args ...any) {
 // Plan returns SQLite's query plan (https://sqlite.org/eqp.html). SCAN indicates a full table scan.
 func Plan(t testing.TB, db *storage.DB, query string, args ...any) string {
 	t.Helper()
-	var plan []string
-	require.NoError(t, db.Read(t.Context(), func(q storage.Querier) error {
-		rows, err := q.QueryContext(t.Context(), `EXPLAIN QUERY PLAN `+query, args...)
-		if err != nil {
-			return err
-		}
-		defer rows.Close() //nolint:errcheck // rows.Err has it
-		for rows.Next() {
-			var id, parent, unused int
-			var step string
-			if err := rows.Scan(&id, &parent, &unused, &step); err != nil {
-				return err
-			}
-			plan = append(plan, step)
-		}
-		return rows.Err()
-	}))
+	plan, err := storage.All(t.Context(), db, `EXPLAIN QUERY PLAN `+query, args,
+		func(step *string) []any { return []any{new(int), new(int), new(int), step} })
+	require.NoError(t, err)
 	return strings.Join(plan, "\n")
 }

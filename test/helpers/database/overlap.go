@@ -18,11 +18,8 @@ func Overlap(t *testing.T, db *storage.DB, first func(storage.Querier) error, se
 		}
 		go func() { done <- second() }()
 		wait.Until(t, "the second transaction to need the first one's lock", func() bool {
-			var waiting int
-			err := db.Read(t.Context(), func(q storage.Querier) error {
-				return q.QueryRowContext(t.Context(), `SELECT count(*) FROM pg_stat_activity
-					WHERE datname = current_database() AND wait_event_type = 'Lock'`).Scan(&waiting)
-			})
+			waiting, err := storage.One[int](t.Context(), db, `SELECT count(*) FROM pg_stat_activity
+					WHERE datname = current_database() AND wait_event_type = 'Lock'`)
 			return err == nil && waiting > 0
 		})
 		return nil

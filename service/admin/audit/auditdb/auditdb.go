@@ -105,31 +105,17 @@ func List(ctx context.Context, db *storage.DB, filter Query) (entries []Entry, e
 	where(filter.Room != "", `l.room = $`, filter.Room)
 	query := `SELECT l.id, l.at, l.action, l.actor, l.address, l.target, l.room, l.details, COALESCE(a.name, ''), COALESCE(t.name, '')
 		FROM audit_log l LEFT JOIN people a ON a.id = l.actor LEFT JOIN people t ON t.id = l.target
-		WHERE ` + strings.Join(
-		conditions,
-		" AND ",
-	) + ` ORDER BY l.id DESC LIMIT ` + strconv.Itoa(
-		filter.Limit,
-	)
+		WHERE ` + strings.Join(conditions, " AND ") +
+		` ORDER BY l.id DESC LIMIT ` + strconv.Itoa(filter.Limit)
 	err = db.Read(ctx, func(q storage.Querier) error {
 		return storage.Each(ctx, q, query, args, func(scan func(...any) error) error {
 			var e Entry
-			var at int64
-			var address, details string
-			if err := scan(
-				&e.ID, &at, &e.Action, &e.Actor, &address, &e.Target, &e.Room, &details, &e.ActorName, &e.TargetName,
-			); err != nil {
-				return err
-			}
-			e.At = time.UnixMilli(at)
+			var address string
+			err := scan(&e.ID, storage.Time(&e.At), &e.Action, &e.Actor, &address, &e.Target, &e.Room,
+				storage.OptionalJSON(&e.Details), &e.ActorName, &e.TargetName)
 			e.Address, _ = netip.ParseAddr(address) // may be empty
-			if details != "" {
-				if err := json.Unmarshal([]byte(details), &e.Details); err != nil {
-					return err
-				}
-			}
 			entries = append(entries, e)
-			return nil
+			return err
 		})
 	})
 	if err != nil {
@@ -173,10 +159,7 @@ func (e Event) HasLogins() bool {
 
 // EraseLogins removes a user's logins from their entries.
 func EraseLogins(ctx context.Context, db *storage.DB, user string) error {
-	return db.Write(ctx, func(q storage.Querier) error {
-		_, err := q.ExecContext(ctx, clearLogins+` AND actor = $1`, user)
-		return err
-	})
+	return db.Exec(ctx, clearLogins+` AND actor = $1`, user)
 }
 
 // Prune deletes the entries from before a time, and of each class all but the newest. It also removes the logins of
@@ -185,11 +168,7 @@ func Prune(ctx context.Context, db *storage.DB, before time.Time, newest int) (d
 	err = db.Write(ctx, func(q storage.Querier) error {
 		deleted = 0
 		remove := func(where string, args ...any) error {
-			result, err := q.ExecContext(ctx, `DELETE FROM audit_log WHERE `+where, args...)
-			if err != nil {
-				return err
-			}
-			n, err := result.RowsAffected()
+			n, err := storage.Affected(q.ExecContext(ctx, `DELETE FROM audit_log WHERE `+where, args...))
 			deleted += n
 			return err
 		}

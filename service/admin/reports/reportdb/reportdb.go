@@ -2,6 +2,7 @@
 package reportdb
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"database/sql"
@@ -102,35 +103,16 @@ func checkQuota(ctx context.Context, q storage.Querier, reporter, network string
 	return err
 }
 
-func load(ctx context.Context, q storage.Querier, where string, args ...any) (all []Report, err error) {
-	err = storage.Each(
-		ctx,
-		q,
+func load(ctx context.Context, from storage.Reader, where string, args ...any) (all []Report, err error) {
+	all, err = storage.All(ctx, from,
 		`SELECT id, at, reporter, reporter_name, reason, target, target_name, room, queue, message,
-		outcome, resolver, resolver_name, resolved_at FROM reports WHERE `+where,
-		args,
-		func(scan func(...any) error) error {
-			var r Report
-			err := scan(
-				&r.ID,
-				&r.At,
-				&r.Reporter.ID,
-				&r.Reporter.Name,
-				&r.Reason,
-				&r.Target.ID,
-				&r.Target.Name,
-				&r.Room,
-				&r.Queue,
-				&r.Message,
-				&r.Outcome,
-				&r.Resolver.ID,
-				&r.Resolver.Name,
-				&r.ResolvedAt,
-			)
-			all = append(all, r)
-			return err
-		},
-	)
+		outcome, resolver, resolver_name, resolved_at FROM reports WHERE `+where, args,
+		func(r *Report) []any {
+			return []any{
+				&r.ID, &r.At, &r.Reporter.ID, &r.Reporter.Name, &r.Reason, &r.Target.ID, &r.Target.Name, &r.Room,
+				&r.Queue, &r.Message, &r.Outcome, &r.Resolver.ID, &r.Resolver.Name, &r.ResolvedAt,
+			}
+		})
 	if err != nil {
 		return nil, fmt.Errorf("read reports: %w", err)
 	}
@@ -167,30 +149,21 @@ func (s *Store) List(ctx context.Context, query Query) (page []Report, open int,
 }
 
 // Get returns a report, or ErrNotFound.
-func (s *Store) Get(ctx context.Context, id int64) (r Report, err error) {
-	err = s.db.Read(ctx, func(q storage.Querier) error {
-		all, err := load(ctx, q, `id = $1`, id)
-		if err != nil {
-			return err
-		}
-		if len(all) == 0 {
-			return ErrNotFound
-		}
-		r = all[0]
-		return nil
-	})
-	return r, err
+func (s *Store) Get(ctx context.Context, id int64) (Report, error) {
+	all, err := load(ctx, s.db, `id = $1`, id)
+	if len(all) == 0 {
+		return Report{}, cmp.Or(err, ErrNotFound)
+	}
+	return all[0], nil
 }
 
 // Resolve stores a report's Outcome, Resolver and ResolvedAt. It returns ErrResolved unless the report was open.
 func (s *Store) Resolve(ctx context.Context, r Report) error {
 	return s.db.Write(ctx, func(q storage.Querier) error {
-		var id int64
-		err := q.QueryRowContext(ctx, `UPDATE reports SET outcome = $1, resolver = $2, resolver_name = $3, resolved_at = $4,
+		_, err := storage.One[int64](ctx, q,
+			`UPDATE reports SET outcome = $1, resolver = $2, resolver_name = $3, resolved_at = $4,
 			network = '', unique_key = CASE WHEN message <> '' THEN unique_key END
-			WHERE id = $5 AND outcome = '' RETURNING id`,
-			r.Outcome, r.Resolver.ID, r.Resolver.Name, r.ResolvedAt, r.ID).
-			Scan(&id)
+			WHERE id = $5 AND outcome = '' RETURNING id`, r.Outcome, r.Resolver.ID, r.Resolver.Name, r.ResolvedAt, r.ID)
 		if errors.Is(err, sql.ErrNoRows) {
 			return ErrResolved
 		}
@@ -203,30 +176,20 @@ func (s *Store) Resolve(ctx context.Context, r Report) error {
 
 // Sweep deletes the reports that are past their retention.
 func (s *Store) Sweep(ctx context.Context, now time.Time) error {
-	return s.db.Write(ctx, func(q storage.Querier) error {
-		_, err := q.ExecContext(ctx, `DELETE FROM reports WHERE outcome = '' AND at < $1 OR outcome <> '' AND
-			(resolved_at < $2 OR id <= (SELECT id FROM reports WHERE outcome <> '' ORDER BY id DESC LIMIT 1 OFFSET $3))`,
-			now.Add(-openRetention).UnixMilli(), now.Add(-resolvedRetention).UnixMilli(), maxResolved)
-		return err
-	})
+	return s.db.Exec(ctx, `DELETE FROM reports WHERE outcome = '' AND at < $1 OR outcome <> '' AND
+		(resolved_at < $2 OR id <= (SELECT id FROM reports WHERE outcome <> '' ORDER BY id DESC LIMIT 1 OFFSET $3))`,
+		now.Add(-openRetention).UnixMilli(), now.Add(-resolvedRetention).UnixMilli(), maxResolved)
 }
 
 // By returns the reports that a user has made, oldest first.
 func (s *Store) By(ctx context.Context, user string) (all []Report, err error) {
-	err = s.db.Read(ctx, func(q storage.Querier) (err error) {
-		all, err = load(ctx, q, `reporter = $1 ORDER BY id`, user)
-		return err
-	})
-	return all, err
+	return load(ctx, s.db, `reporter = $1 ORDER BY id`, user)
 }
 
 // HasOpen reports whether there is an open report about a user.
 func (s *Store) HasOpen(ctx context.Context, user string) (has bool, err error) {
-	err = s.db.Read(ctx, func(q storage.Querier) error {
-		return q.QueryRowContext(ctx, `SELECT EXISTS (SELECT 1 FROM reports WHERE target = $1 AND outcome = '')`, user).
-			Scan(&has)
-	})
-	return has, err
+	return storage.One[bool](ctx, s.db, `SELECT EXISTS (SELECT 1 FROM reports WHERE target = $1 AND outcome = '')`,
+		user)
 }
 
 // EraseUser deletes the reports about a user, and removes their name and words from the others.

@@ -72,7 +72,7 @@ func (s *Store) Change(ctx context.Context, id ID, who string, change Change) (c
 func leave(ctx context.Context, q storage.Querier, c Conversation, key int64, stayOut bool) error {
 	query, args := `DELETE FROM members WHERE person = $1 AND conversation = $2`, []any{key, int64(c.ID)}
 	if c.Kind == Room {
-		hidden, err := queryInts(
+		hidden, err := storage.Column[int64](
 			ctx,
 			q,
 			`UPDATE members SET hidden_seq = $3, read_seq = $3 WHERE person = $1 AND conversation = $2

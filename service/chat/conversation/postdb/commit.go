@@ -174,7 +174,7 @@ func (t *transaction) findMembers(ctx context.Context) error {
 	})
 }
 
-func (t *transaction) findSent(ctx context.Context) error {
+func (t *transaction) findSent(ctx context.Context) (err error) {
 	t.sent = make(map[int64]int)
 	var nonces []int64
 	for _, a := range t.batch.drafts {
@@ -186,19 +186,8 @@ func (t *transaction) findSent(ctx context.Context) error {
 		return nil
 	}
 	placeholders, args := storage.List(nonces)
-	return storage.Each(
-		ctx,
-		t.q,
-		`SELECT key, seq FROM sent WHERE key IN `+placeholders,
-		args,
-		func(scan func(...any) error) error {
-			var key int64
-			var seq int
-			err := scan(&key, &seq)
-			t.sent[key] = seq
-			return err
-		},
-	)
+	t.sent, err = storage.Map[int64, int](ctx, t.q, `SELECT key, seq FROM sent WHERE key IN `+placeholders, args...)
+	return err
 }
 
 // assignSeq turns a draft into a post with its conversation's next sequence number.

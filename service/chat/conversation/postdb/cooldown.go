@@ -66,19 +66,12 @@ func loadCooldowns(ctx context.Context, q storage.Querier, drafts []*PendingAppe
 	if len(keys) == 0 {
 		return cooldowns{}, nil
 	}
-	c := cooldowns{last: make(map[int64]int64), started: make(map[int64]int64)}
 	placeholders, args := storage.List(keys)
-	err := storage.Each(ctx, q, `SELECT key, at FROM cooldowns WHERE key IN `+placeholders, args,
-		func(scan func(...any) error) error {
-			var key, at int64
-			err := scan(&key, &at)
-			c.last[key] = at
-			return err
-		})
+	last, err := storage.Map[int64, int64](ctx, q, `SELECT key, at FROM cooldowns WHERE key IN `+placeholders, args...)
 	if err != nil {
-		return c, fmt.Errorf("read slow mode cooldowns: %w", err)
+		return cooldowns{}, fmt.Errorf("read slow mode cooldowns: %w", err)
 	}
-	return c, nil
+	return cooldowns{last: last, started: make(map[int64]int64)}, nil
 }
 
 func (c cooldowns) check(d Draft) error {

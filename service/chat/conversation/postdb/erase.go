@@ -49,19 +49,15 @@ func (s *Store) erase(ctx context.Context) {
 // marks them with tombstones, and keeps their words until it merges their segment
 // (https://sqlite.org/fts5.html#the_merge_command).
 func (s *Store) compactIndex(ctx context.Context) error {
-	var dirty bool
-	err := s.cfg.DB.Read(ctx, func(q storage.Querier) error {
-		return q.QueryRowContext(ctx, `SELECT EXISTS (SELECT 1 FROM search_data WHERE id >= $1)`, int64(firstTombstonePage)).
-			Scan(&dirty)
-	})
+	dirty, err := storage.One[bool](ctx, s.cfg.DB, `SELECT EXISTS (SELECT 1 FROM search_data WHERE id >= $1)`,
+		int64(firstTombstonePage))
 	if err != nil || !dirty {
 		return err
 	}
 	pages := -mergePages // a negative number starts a merge of all segments, a positive one continues it
 	return untilDone(ctx, func(ctx context.Context) (done bool, err error) {
-		err = s.cfg.DB.Write(ctx, func(q storage.Querier) (err error) {
-			done, err = mergeIndex(ctx, q, pages)
-			return err
+		done, err = storage.WriteValue(ctx, s.cfg.DB, func(q storage.Querier) (bool, error) {
+			return mergeIndex(ctx, q, pages)
 		})
 		pages = mergePages
 		return done, err

@@ -22,10 +22,8 @@ const (
 // step over every index entry deleted in the meantime.
 func (s *Store) eachMarked(ctx context.Context, mark string, key int64, do func([]hit) error) error {
 	for last := int64(0); ; {
-		var hits []hit
-		err := s.cfg.DB.Read(ctx, func(q storage.Querier) (err error) {
-			hits, err = s.index.marked(ctx, q, mark, key, last, markedPage)
-			return err
+		hits, err := storage.ReadValue(ctx, s.cfg.DB, func(q storage.Querier) ([]hit, error) {
+			return s.index.marked(ctx, q, mark, key, last, markedPage)
 		})
 		if err == nil && len(hits) > 0 {
 			last = hits[len(hits)-1].id
@@ -85,10 +83,8 @@ func (s *Store) Export(ctx context.Context, who string, write func(Post) error) 
 }
 
 func (s *Store) export(ctx context.Context, hits []hit, write func(Post) error) error {
-	var posts []stored
-	err := s.cfg.DB.Read(ctx, func(q storage.Querier) (err error) {
-		posts, err = findAll(ctx, q, hits)
-		return err
+	posts, err := storage.ReadValue(ctx, s.cfg.DB, func(q storage.Querier) ([]stored, error) {
+		return findAll(ctx, q, hits)
 	})
 	if err != nil {
 		return err
@@ -328,7 +324,8 @@ func (s *Store) reviseAll(ctx context.Context, q storage.Querier, hits []hit, ch
 }
 
 func (s *Store) eraseMemberships(ctx context.Context, q storage.Querier, key int64) (done bool, err error) {
-	ids, err := queryInts(ctx, q, `SELECT conversation FROM members WHERE person = $1 LIMIT $2`, key, eraseBatch)
+	ids, err := storage.Column[int64](ctx, q, `SELECT conversation FROM members WHERE person = $1 LIMIT $2`,
+		key, eraseBatch)
 	if err != nil || len(ids) == 0 {
 		return true, err
 	}

@@ -9,10 +9,8 @@ import (
 
 // AnyErased reports whether one of the users was erased, or is being erased.
 func (s *Store) AnyErased(ctx context.Context, users ...string) (bool, error) {
-	var erased []string
-	err := s.cfg.DB.Read(ctx, func(q storage.Querier) (err error) {
-		erased, err = person.Erased(ctx, q, users)
-		return err
+	erased, err := storage.ReadValue(ctx, s.cfg.DB, func(q storage.Querier) ([]string, error) {
+		return person.Erased(ctx, q, users)
 	})
 	return len(erased) > 0, err
 }

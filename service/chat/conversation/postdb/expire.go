@@ -22,13 +22,10 @@ func cutoffOf(days int) int64 { return time.Now().AddDate(0, 0, -days).UnixMilli
 func (s *Store) Expire(ctx context.Context, days int, current RetentionFunc) (deleted int, err error) {
 	before := cutoffOf(days)
 	for last := int64(0); ; {
-		var ids []int64
-		err := s.cfg.DB.Read(ctx, func(q storage.Querier) (err error) {
-			ids, err = queryInts(ctx, q, `SELECT c.id FROM conversations c WHERE c.id > $1 AND c.kind <> 'removed'
+		ids, err := storage.Column[int64](ctx, s.cfg.DB,
+			`SELECT c.id FROM conversations c WHERE c.id > $1 AND c.kind <> 'removed'
 				AND (SELECT `+plausibleTime+` FROM posts p WHERE p.conversation = c.id ORDER BY p.seq LIMIT 1) < $2
 				ORDER BY c.id LIMIT $4`, last, before, time.Now().Add(clockTolerance).UnixMilli(), expirePage)
-			return err
-		})
 		if err != nil {
 			return deleted, fmt.Errorf("find conversations with expired posts: %w", err)
 		}

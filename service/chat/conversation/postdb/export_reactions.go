@@ -20,16 +20,14 @@ func (s *Store) ExportReactions(ctx context.Context, who string, write func(any)
 	for last := (OwnReaction{}); ; {
 		var page []OwnReaction
 		args := []any{who, int64(in), last.Seq, last.Emoji, markedPage}
-		err := s.cfg.DB.Read(ctx, func(q storage.Querier) error {
-			page = nil
-			return storage.Each(ctx, q, `SELECT conversation, seq, emoji FROM reactions
-				WHERE person = (SELECT key FROM people WHERE id = $1) AND (conversation, seq, emoji) > ($2, $3, $4)
-				ORDER BY conversation, seq, emoji LIMIT $5`, args, func(scan func(...any) error) error {
+		err := storage.Each(ctx, s.cfg.DB, `SELECT conversation, seq, emoji FROM reactions
+			WHERE person = (SELECT key FROM people WHERE id = $1) AND (conversation, seq, emoji) > ($2, $3, $4)
+			ORDER BY conversation, seq, emoji LIMIT $5`, args,
+			func(scan func(...any) error) error {
 				err := scan(&in, &last.Seq, &last.Emoji)
 				page = append(page, OwnReaction{in.String(), last.Seq, last.Emoji})
 				return err
 			})
-		})
 		if err != nil {
 			return fmt.Errorf("export reactions: %w", err)
 		}

@@ -132,12 +132,8 @@ func (s *Store) syncAudience(ctx context.Context, q storage.Querier, id ID, room
 }
 
 func moderators(ctx context.Context, q storage.Querier) (users []string, err error) {
-	err = storage.Each(ctx, q, `SELECT (SELECT id FROM people WHERE key = a.person) FROM accounts a
-		WHERE a.role <> 'member' ORDER BY a.person`, nil, func(scan func(...any) error) error {
-		users = append(users, "")
-		return scan(&users[len(users)-1])
-	})
-	return users, err
+	return storage.Column[string](ctx, q, `SELECT (SELECT id FROM people WHERE key = a.person) FROM accounts a
+		WHERE a.role <> 'member' ORDER BY a.person`)
 }
 
 func hashOf(private bool, exceptions []string) int64 {
@@ -154,7 +150,7 @@ func applyAudience(ctx context.Context, q storage.Querier, id ID, room *lockedRo
 	var added [][]int64
 	for part := range slices.Chunk(exceptions, maxListed) {
 		list, args := storage.List(part)
-		keys, err := queryInts(ctx, q, `SELECT key FROM people WHERE id IN `+list, args...)
+		keys, err := storage.Column[int64](ctx, q, `SELECT key FROM people WHERE id IN `+list, args...)
 		if err != nil {
 			return err
 		}

@@ -56,24 +56,20 @@ func findMentions(
 				WHERE o.conversation = m.conversation AND o.person = ` + of + ` ORDER BY o.seq DESC LIMIT 1 OFFSET ` + most + `), 0)`
 	}
 	unread = make(map[int64]bool)
-	err = storage.Each(
-		ctx,
-		q,
+	err = storage.Each(ctx, q,
 		`SELECT p.id, p.conversation, p.seq, (p.seq > f.read_seq OR EXISTS (SELECT 1 FROM recalls r
 			WHERE r.conversation = p.conversation AND r.person = `+user+` AND r.seq = p.seq AND r.read_seq = f.read_seq)) AS unread
 		FROM (`+newest(user)+` UNION `+newest("0")+`) AS f CROSS JOIN posts p
 		WHERE p.conversation = f.conversation AND p.seq = f.seq AND p.sender <> `+user+`
 		AND p.sender NOT IN (`+selectBlocked(user)+`)
 		AND p.at >= COALESCE((SELECT created_at FROM accounts WHERE person = `+user+`), 0)
-		ORDER BY unread DESC, p.id DESC LIMIT `+most,
-		append(args, key, limit),
+		ORDER BY unread DESC, p.id DESC LIMIT `+most, append(args, key, limit),
 		func(scan func(...any) error) error {
 			var h hit
 			var isUnread bool
 			err := scan(&h.id, &h.conversation, &h.seq, &isUnread)
 			hits, unread[h.id] = append(hits, h), isUnread
 			return err
-		},
-	)
+		})
 	return hits, unread, err
 }

@@ -182,12 +182,7 @@ func after(hits []hit, limit int) int64 {
 }
 
 func collect(ctx context.Context, q storage.Querier, query string, args ...any) (hits []hit, err error) {
-	err = storage.Each(ctx, q, query, args, func(scan func(...any) error) error {
-		var h hit
-		err := scan(&h.id, &h.conversation, &h.seq)
-		hits = append(hits, h)
-		return err
-	})
+	hits, err = storage.All(ctx, q, query, args, func(h *hit) []any { return []any{&h.id, &h.conversation, &h.seq} })
 	if err != nil {
 		return nil, fmt.Errorf("search: %w", err)
 	}

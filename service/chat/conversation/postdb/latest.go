@@ -72,9 +72,9 @@ func lastUnblocked(ctx context.Context, q storage.Querier, user int64, in []ID, 
 		(`+times+` ORDER BY n.seq LIMIT 1), c.last_at)
 		FROM conversations c WHERE c.id IN `+list, append(args, user), func(scan func(...any) error) error {
 		var id ID
-		var at int64
-		err := scan(&id, &at)
-		found(id, time.UnixMilli(at))
+		var at time.Time
+		err := scan(&id, storage.Time(&at))
+		found(id, at)
 		return err
 	})
 }

@@ -40,8 +40,8 @@ func (s *Store) AddLink(ctx context.Context, id ID, seq int, link Link) (p Post,
 
 // RemoveLink permanently removes a post's preview. by must be the author unless moderator is true.
 func (s *Store) RemoveLink(ctx context.Context, id ID, seq int, by string, moderator bool) (p Post, err error) {
-	err = s.cfg.DB.Write(ctx, func(q storage.Querier) (err error) {
-		p, err = s.revise(ctx, q, id, seq, func(p *stored) (changed bool, err error) {
+	return storage.WriteValue(ctx, s.cfg.DB, func(q storage.Querier) (Post, error) {
+		return s.revise(ctx, q, id, seq, func(p *stored) (changed bool, err error) {
 			if p.From.ID != by && !moderator {
 				return false, ErrForbidden
 			}
@@ -49,9 +49,7 @@ func (s *Store) RemoveLink(ctx context.Context, id ID, seq int, by string, moder
 			p.Link, p.NoLink = nil, true
 			return changed, nil
 		})
-		return err
 	})
-	return p, err
 }
 
 // LinkImage returns a post's preview with its image. Knowing the key grants access.

@@ -35,7 +35,7 @@ func notFromBlocked(user, table string) string {
 
 // mentionedKeys returns the keys of the users whom a post mentions, also through user groups.
 func mentionedKeys(ctx context.Context, q storage.Querier, p *stored) ([]int64, error) {
-	keys, err := queryInts(ctx, q, `SELECT person FROM mentions WHERE conversation = $1 AND seq = $2`,
+	keys, err := storage.Column[int64](ctx, q, `SELECT person FROM mentions WHERE conversation = $1 AND seq = $2`,
 		int64(p.Conversation), p.Seq)
 	if err != nil {
 		return nil, fmt.Errorf("read mentions: %w", err)
@@ -216,9 +216,6 @@ func (s *Store) UnreadMentions(ctx context.Context, c Conversation, who string, 
 
 // clearEditMentions marks edit mentions up to seq as read.
 func (s *Store) clearEditMentions(ctx context.Context, id ID, key int64, seq int) error {
-	return s.cfg.DB.Write(ctx, func(q storage.Querier) error {
-		_, err := q.ExecContext(ctx, `DELETE FROM recalls WHERE conversation = $1 AND person = $2 AND seq <= $3`,
-			int64(id), key, seq)
-		return err
-	})
+	return s.cfg.DB.Exec(ctx, `DELETE FROM recalls WHERE conversation = $1 AND person = $2 AND seq <= $3`,
+		int64(id), key, seq)
 }

@@ -152,15 +152,9 @@ func (s *Store) open(
 
 // evictEmpty enforces maxEmpty.
 func (s *Store) evictEmpty(ctx context.Context, q storage.Querier, creator int64) error {
-	var ids []ID
-	err := storage.Each(ctx, q, `SELECT c.id FROM members m JOIN conversations c ON c.id = m.conversation
-		WHERE m.person = $1 AND c.maker = $1 AND c.last_seq = 0 ORDER BY c.id DESC LIMIT 10 OFFSET $2`, []any{creator, maxEmpty - 1},
-		func(scan func(...any) error) error {
-			var id ID
-			err := scan(&id)
-			ids = append(ids, id)
-			return err
-		})
+	ids, err := storage.Column[ID](ctx, q, `SELECT c.id FROM members m JOIN conversations c ON c.id = m.conversation
+		WHERE m.person = $1 AND c.maker = $1 AND c.last_seq = 0 ORDER BY c.id DESC LIMIT 10 OFFSET $2`,
+		creator, maxEmpty-1)
 	if err != nil {
 		return fmt.Errorf("find empty conversations: %w", err)
 	}

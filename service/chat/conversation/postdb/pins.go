@@ -19,8 +19,8 @@ var ErrTooManyPins = errors.New("pin limit reached")
 
 // Pin pins or unpins a post. The caller checks the permission.
 func (s *Store) Pin(ctx context.Context, id ID, seq int, pinned bool) (p Post, err error) {
-	err = s.cfg.DB.Write(ctx, func(q storage.Querier) (err error) {
-		p, err = s.revise(ctx, q, id, seq, func(p *stored) (changed bool, err error) {
+	return storage.WriteValue(ctx, s.cfg.DB, func(q storage.Querier) (Post, error) {
+		return s.revise(ctx, q, id, seq, func(p *stored) (changed bool, err error) {
 			if p.Pinned.IsZero() != pinned {
 				return false, nil
 			}
@@ -38,9 +38,7 @@ func (s *Store) Pin(ctx context.Context, id ID, seq int, pinned bool) (p Post, e
 			}
 			return true, indexPins(ctx, q, id, others)
 		})
-		return err
 	})
-	return p, err
 }
 
 // indexPins rewrites a conversation's index, which also drops posts that were deleted or have expired.
@@ -60,10 +58,8 @@ func indexPins(ctx context.Context, q storage.Querier, id ID, pinned []stored) e
 
 // Pins returns a conversation's pinned posts, most recently pinned first. It does not check read access.
 func (s *Store) Pins(ctx context.Context, id ID) ([]Post, error) {
-	var posts []stored
-	err := s.cfg.DB.Read(ctx, func(q storage.Querier) (err error) {
-		posts, err = pinnedPosts(ctx, q, id)
-		return err
+	posts, err := storage.ReadValue(ctx, s.cfg.DB, func(q storage.Querier) ([]stored, error) {
+		return pinnedPosts(ctx, q, id)
 	})
 	slices.SortFunc(posts,
 		func(a, b stored) int { return cmp.Or(b.Pinned.Compare(a.Pinned), cmp.Compare(b.Seq, a.Seq)) })

@@ -139,15 +139,12 @@ const (
 func load(ctx context.Context, q storage.Querier, query string, args ...any) (posts []stored, err error) {
 	err = storage.Each(ctx, q, query, args, func(scan func(...any) error) error {
 		var p stored
-		var at int64
-		var guest int
 		var details, reactions string
-		err := scan(&p.Conversation, &p.Seq, &p.Change, &p.id, &p.sender, &at, &p.Text, &details, &reactions,
-			&p.From.ID, &p.From.Name, &guest)
+		err := scan(&p.Conversation, &p.Seq, &p.Change, &p.id, &p.sender, storage.Time(&p.Time), &p.Text, &details,
+			&reactions, &p.From.ID, &p.From.Name, &p.From.Guest)
 		if err != nil {
 			return err
 		}
-		p.Time, p.From.Guest = time.UnixMilli(at), guest != 0
 		if reactions != "" {
 			if err := json.Unmarshal([]byte(reactions), &p.Reactions); err != nil {
 				return fmt.Errorf("decode reactions of post %d in %s: %w", p.Seq, p.Conversation, err)
@@ -176,10 +173,8 @@ func withoutKeys(all []stored) []Post {
 // Posts returns at most 200 posts of a conversation. It does not check read access.
 func (s *Store) Posts(ctx context.Context, query Query) ([]Post, error) {
 	limit := min(max(query.Limit, 1), maxPage)
-	var posts []stored
-	err := s.cfg.DB.Read(ctx, func(q storage.Querier) (err error) {
-		posts, err = page(ctx, q, query, limit)
-		return err
+	posts, err := storage.ReadValue(ctx, s.cfg.DB, func(q storage.Querier) ([]stored, error) {
+		return page(ctx, q, query, limit)
 	})
 	return withoutKeys(posts), err
 }
@@ -219,10 +214,8 @@ func page(ctx context.Context, q storage.Querier, query Query, limit int) ([]sto
 
 // post returns one post.
 func (s *Store) post(ctx context.Context, id ID, seq int) (Post, error) {
-	var p stored
-	err := s.cfg.DB.Read(ctx, func(q storage.Querier) (err error) {
-		p, err = find(ctx, q, id, seq)
-		return err
+	p, err := storage.ReadValue(ctx, s.cfg.DB, func(q storage.Querier) (stored, error) {
+		return find(ctx, q, id, seq)
 	})
 	return p.Post, err
 }

@@ -66,10 +66,8 @@ func (s *Store) Purge(ctx context.Context, purge Purge, committed func([]Purged)
 			return err
 		}
 		more, err = purge.inBatches(hits, func(part []hit) error {
-			var changed []Purged
-			err := s.cfg.DB.Write(ctx, func(q storage.Querier) (err error) {
-				changed, err = change(q, keys, part)
-				return err
+			changed, err := storage.WriteValue(ctx, s.cfg.DB, func(q storage.Querier) ([]Purged, error) {
+				return change(q, keys, part)
 			})
 			if err == nil {
 				committed(changed)
@@ -156,13 +154,8 @@ func mentionedUsers(ctx context.Context, q storage.Querier, p *stored) (users []
 	if len(p.Mentions) == 0 {
 		return nil, nil
 	}
-	err = storage.Each(ctx, q, `SELECT u.id FROM mentions n JOIN people u ON u.key = n.person
-		WHERE n.conversation = $1 AND n.seq = $2`, []any{int64(p.Conversation), p.Seq},
-		func(scan func(...any) error) error {
-			users = append(users, "")
-			return scan(&users[len(users)-1])
-		})
-	return users, err
+	return storage.Column[string](ctx, q, `SELECT u.id FROM mentions n JOIN people u ON u.key = n.person
+		WHERE n.conversation = $1 AND n.seq = $2`, int64(p.Conversation), p.Seq)
 }
 
 // Withdraw deletes the direct conversations and groups that the users have begun in the purge's period, and in which
@@ -178,10 +171,8 @@ func (s *Store) Withdraw(ctx context.Context, purge Purge, committed func([]Conv
 	}
 	defer s.Sweep()
 	return purge.inBatches(hits, func(part []hit) error {
-		var gone []Conversation
-		err := s.cfg.DB.Write(ctx, func(q storage.Querier) (err error) {
-			gone, err = s.withdraw(ctx, q, part)
-			return err
+		gone, err := storage.WriteValue(ctx, s.cfg.DB, func(q storage.Querier) ([]Conversation, error) {
+			return s.withdraw(ctx, q, part)
 		})
 		if err == nil {
 			committed(gone)

@@ -50,7 +50,7 @@ func (s *Store) ReadAll(ctx context.Context, who string, all []Conversation) err
 		return nil
 	}
 	return s.cfg.DB.Write(ctx, func(q storage.Querier) error {
-		keys, err := queryInts(ctx, q, `SELECT key FROM people WHERE id = $1`, who)
+		keys, err := storage.Column[int64](ctx, q, `SELECT key FROM people WHERE id = $1`, who)
 		if err != nil || len(keys) == 0 {
 			return err
 		}

@@ -49,8 +49,8 @@ func (s *Store) Edit(
 
 // Delete clears a post's content and keeps its sequence number. by must be the author unless moderator is true.
 func (s *Store) Delete(ctx context.Context, id ID, seq int, by string, moderator bool) (p Post, err error) {
-	err = s.cfg.DB.Write(ctx, func(q storage.Querier) (err error) {
-		p, err = s.revise(ctx, q, id, seq, func(p *stored) (changed bool, err error) {
+	return storage.WriteValue(ctx, s.cfg.DB, func(q storage.Querier) (Post, error) {
+		return s.revise(ctx, q, id, seq, func(p *stored) (changed bool, err error) {
 			if p.From.ID != by && !moderator {
 				return false, ErrForbidden
 			}
@@ -59,9 +59,7 @@ func (s *Store) Delete(ctx context.Context, id ID, seq int, by string, moderator
 			}
 			return true, s.finishRevision(ctx, q, p, nil, by)
 		})
-		return err
 	})
-	return p, err
 }
 
 // React adds or removes an emoji reaction.
@@ -219,12 +217,12 @@ func react(
 		query, args = `DELETE FROM reactions WHERE conversation = $1 AND seq = $2 AND emoji = $3 AND person = $4`,
 			args[:4]
 	}
-	result, err := q.ExecContext(ctx, query, args...)
+	n, err := storage.Affected(q.ExecContext(ctx, query, args...))
 	if err != nil {
 		return false, fmt.Errorf("change a reaction: %w", err)
 	}
-	if n, err := result.RowsAffected(); err != nil || n == 0 {
-		return false, err
+	if n == 0 {
+		return false, nil
 	}
 	return true, recount(ctx, q, p, emoji)
 }
@@ -280,14 +278,9 @@ func countReaction(ctx context.Context, q storage.Querier, p *stored, emoji stri
 	if err != nil {
 		return r, fmt.Errorf("count reactions: %w", err)
 	}
-	err = storage.Each(ctx, q, `SELECT u.id FROM reactions r JOIN people u ON u.key = r.person
-		WHERE r.conversation = $1 AND r.seq = $2 AND r.emoji = $3 ORDER BY r.change LIMIT $4`, append(args, maxReactionUsers),
-		func(scan func(...any) error) error {
-			var id string
-			err := scan(&id)
-			r.Users = append(r.Users, id)
-			return err
-		})
+	r.Users, err = storage.Column[string](ctx, q, `SELECT u.id FROM reactions r JOIN people u ON u.key = r.person
+		WHERE r.conversation = $1 AND r.seq = $2 AND r.emoji = $3 ORDER BY r.change LIMIT $4`,
+		append(args, maxReactionUsers)...)
 	if err != nil {
 		return r, fmt.Errorf("read reacting users: %w", err)
 	}

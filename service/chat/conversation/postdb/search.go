@@ -81,20 +81,10 @@ func byID(a, b stored) int { return cmp.Compare(a.id, b.id) }
 
 // readable returns the conversations that a search covers.
 func readable(ctx context.Context, q storage.Querier, query Search) (ids []ID, err error) {
-	ids = slices.Clone(query.Rooms)
-	err = storage.Each(
-		ctx,
-		q,
+	ids, err = storage.Column[ID](ctx, q,
 		`SELECT m.conversation FROM people u JOIN members m ON m.person = u.key JOIN conversations c ON c.id = m.conversation
-		WHERE u.id = $1 AND c.kind IN ('direct', 'group')`,
-		[]any{query.Who},
-		func(scan func(...any) error) error {
-			var id ID
-			err := scan(&id)
-			ids = append(ids, id)
-			return err
-		},
-	)
+		WHERE u.id = $1 AND c.kind IN ('direct', 'group')`, query.Who)
+	ids = slices.Concat(query.Rooms, ids)
 	if query.Only != 0 {
 		if slices.Contains(ids, query.Only) {
 			return []ID{query.Only}, err

@@ -92,19 +92,17 @@ func (w *sweeper) expirePosts(ctx context.Context) error {
 	}
 	for last := (cutoff{}); ; {
 		var all []cutoff
-		err := w.store.cfg.DB.Read(ctx, func(q storage.Querier) error {
-			return storage.Each(ctx, q,
-				`SELECT id, keep FROM conversations WHERE keep >= 0 AND id > $1 ORDER BY id LIMIT 100`,
-				[]any{int64(last.id)},
-				func(scan func(...any) error) error {
-					var e cutoff
-					var days int
-					err := scan(&e.id, &days)
-					e.before = cutoffOf(days)
-					all = append(all, e)
-					return err
-				})
-		})
+		err := storage.Each(ctx, w.store.cfg.DB,
+			`SELECT id, keep FROM conversations WHERE keep >= 0 AND id > $1 ORDER BY id LIMIT 100`,
+			[]any{int64(last.id)},
+			func(scan func(...any) error) error {
+				var e cutoff
+				var days int
+				err := scan(&e.id, &days)
+				e.before = cutoffOf(days)
+				all = append(all, e)
+				return err
+			})
 		if err != nil {
 			return fmt.Errorf("find conversations with a retention limit: %w", err)
 		}
@@ -224,11 +222,7 @@ func (s *Store) deleteBatch(
 
 // resumeErasures finishes erasures that EraseUser left incomplete.
 func (w *sweeper) resumeErasures(ctx context.Context) error {
-	var all []int64
-	err := w.store.cfg.DB.Read(ctx, func(q storage.Querier) (err error) {
-		all, err = queryInts(ctx, q, `SELECT person FROM forgotten`)
-		return err
-	})
+	all, err := storage.Column[int64](ctx, w.store.cfg.DB, `SELECT person FROM forgotten`)
 	for _, key := range all {
 		if err := w.store.eraseUser(ctx, key, math.MaxInt); err != nil {
 			return err
@@ -262,15 +256,10 @@ func (w *sweeper) expireGuestConversations(ctx context.Context) error {
 	var ids []int64
 	from := w.conversation
 	err := w.store.cfg.DB.Read(ctx, func(q storage.Querier) (err error) {
-		ids, err = queryInts(
-			ctx,
-			q,
+		ids, err = storage.Column[int64](ctx, q,
 			`SELECT c.id FROM conversations c WHERE c.id > $1 AND c.id <= $2 AND c.kind IN ('direct', 'group') AND c.last_at < $3
 			AND NOT EXISTS (SELECT 1 FROM members m JOIN people u ON u.key = m.person WHERE m.conversation = c.id AND u.guest = 0)`,
-			from,
-			from+sweepRange,
-			time.Now().Add(-guestRetention).UnixMilli(),
-		)
+			from, from+sweepRange, time.Now().Add(-guestRetention).UnixMilli())
 		if err != nil {
 			return err
 		}
@@ -315,8 +304,9 @@ func (w *sweeper) expireUsers(ctx context.Context) error {
 	from := w.person
 	err := w.store.cfg.DB.Read(ctx, func(q storage.Querier) (err error) {
 		guests, others := staleCutoffs()
-		keys, err = queryInts(ctx, q, `SELECT key FROM people WHERE key > $1 AND `+staleUser+` AND key <= $4`, from,
-			guests, others, from+sweepRange)
+		keys, err = storage.Column[int64](ctx, q,
+			`SELECT key FROM people WHERE key > $1 AND `+staleUser+` AND key <= $4`,
+			from, guests, others, from+sweepRange)
 		if err != nil {
 			return err
 		}
@@ -350,7 +340,7 @@ func (s *Store) deleteStaleUser(ctx context.Context, key int64) error {
 				return err
 			}
 		}
-		reactions, err := queryInts(ctx, q, `SELECT seq FROM reactions WHERE person = $1 LIMIT 1`, key)
+		reactions, err := storage.Column[int64](ctx, q, `SELECT seq FROM reactions WHERE person = $1 LIMIT 1`, key)
 		referenced = referenced || len(reactions) > 0
 		return err
 	})
@@ -369,11 +359,9 @@ func (s *Store) deleteStaleUser(ctx context.Context, key int64) error {
 		}
 		// Recheck: the user may have reconnected meanwhile.
 		guests, others := staleCutoffs()
-		result, err := q.ExecContext(ctx, `DELETE FROM people WHERE key = $1 AND `+staleUser, key, guests, others)
-		if err != nil {
-			return err
-		}
-		if n, err := result.RowsAffected(); err != nil || n == 0 {
+		n, err := storage.Affected(q.ExecContext(ctx, `DELETE FROM people WHERE key = $1 AND `+staleUser,
+			key, guests, others))
+		if err != nil || n == 0 {
 			return err
 		}
 		_, err = q.ExecContext(ctx, `DELETE FROM members WHERE person = $1`, key)
@@ -383,14 +371,4 @@ func (s *Store) deleteStaleUser(ctx context.Context, key int64) error {
 		return nil // still referenced
 	}
 	return err
-}
-
-func queryInts(ctx context.Context, q storage.Querier, query string, args ...any) (all []int64, err error) {
-	err = storage.Each(ctx, q, query, args, func(scan func(...any) error) error {
-		var n int64
-		err := scan(&n)
-		all = append(all, n)
-		return err
-	})
-	return all, err
 }

@@ -9,9 +9,9 @@ import (
 )
 
 // TranscriptLines returns a recording's transcript so far, in order of time. A gap has no text, so no search finds it.
-func TranscriptLines(ctx context.Context, q storage.Querier, file string) ([]filedb.Line, error) {
+func TranscriptLines(ctx context.Context, from storage.Reader, file string) ([]filedb.Line, error) {
 	lines := []filedb.Line{}
-	err := storage.Each(ctx, q,
+	err := storage.Each(ctx, from,
 		`SELECT speaker, start_ms, end_ms, body FROM transcript_lines WHERE file = $1 ORDER BY start_ms, speaker`,
 		[]any{file},
 		func(scan func(...any) error) error {

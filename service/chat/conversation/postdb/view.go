@@ -85,29 +85,14 @@ func loadViews(
 	at := make(map[ID]int)
 	err = storage.Each(ctx, q, query, args, func(scan func(...any) error) error {
 		var c Conversation
-		var lastAt, viewer int64
+		var viewer int64
 		var expired, quiet int
 		var hasBlocks bool
-		if err := scan(
-			&c.ID,
-			&c.Kind,
-			&c.Name,
-			&c.Last,
-			&lastAt,
-			&c.Changes,
-			&c.Retention,
-			&c.Read,
-			&c.Notify,
-			&viewer,
-			&c.Mentions,
-			&expired,
-			&quiet,
-			&hasBlocks,
-			&c.EditMentions,
-		); err != nil {
+		err := scan(&c.ID, &c.Kind, &c.Name, &c.Last, storage.Time(&c.LastAt), &c.Changes, &c.Retention, &c.Read,
+			&c.Notify, &viewer, &c.Mentions, &expired, &quiet, &hasBlocks, &c.EditMentions)
+		if err != nil {
 			return err
 		}
-		c.LastAt = time.UnixMilli(lastAt)
 		if c.Retention != 0 { // otherwise nothing is stored
 			c.Unread = max(0, c.Last-max(c.Read, expired)-quiet) + c.EditMentions
 			c.Mentions += c.EditMentions
@@ -144,13 +129,10 @@ func loadViews(
 		return all, viewers, nil
 	}
 	placeholders, args := storage.List(withPeople)
-	err = storage.Each(
-		ctx,
-		q,
+	err = storage.Each(ctx, q,
 		`SELECT m.conversation, u.id, u.name, u.guest, m.person = CASE c.owner WHEN 0 THEN c.maker ELSE c.owner END
 		FROM members m JOIN people u ON u.key = m.person JOIN conversations c ON c.id = m.conversation
-		WHERE m.conversation IN `+placeholders+` ORDER BY m.conversation, m.person`,
-		args,
+		WHERE m.conversation IN `+placeholders+` ORDER BY m.conversation, m.person`, args,
 		func(scan func(...any) error) error {
 			var id ID
 			var p person.Person
@@ -163,8 +145,7 @@ func loadViews(
 				c.Owner = p.ID
 			}
 			return nil
-		},
-	)
+		})
 	if err != nil {
 		return nil, nil, fmt.Errorf("read members: %w", err)
 	}

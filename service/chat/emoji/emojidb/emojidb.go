@@ -26,14 +26,9 @@ const Max = 250
 type Emoji struct{ ID, Name string }
 
 // List returns all emoji, the oldest first.
-func List(ctx context.Context, q storage.Querier) (all []Emoji, err error) {
-	err = storage.Each(ctx, q, `SELECT file, name FROM custom_emoji ORDER BY added_at, file`, nil,
-		func(scan func(...any) error) error {
-			var e Emoji
-			err := scan(&e.ID, &e.Name)
-			all = append(all, e)
-			return err
-		})
+func List(ctx context.Context, from storage.Reader) (all []Emoji, err error) {
+	all, err = storage.All(ctx, from, `SELECT file, name FROM custom_emoji ORDER BY added_at, file`, nil,
+		func(e *Emoji) []any { return []any{&e.ID, &e.Name} })
 	if err != nil {
 		return nil, fmt.Errorf("list emoji: %w", err)
 	}

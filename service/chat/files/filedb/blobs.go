@@ -55,18 +55,8 @@ func Blobs(ctx context.Context, q storage.Querier) (blobs []Blob, err error) {
 		var f File
 		var content, preview int
 		var details []byte
-		err := scan(
-			&b.File,
-			&content,
-			&preview,
-			&f.Size,
-			&details,
-			&b.Conversation,
-			&b.Seq,
-			&b.Room,
-			&b.Sound,
-			&b.Emoji,
-		)
+		err := scan(&b.File, &content, &preview, &f.Size, &details, &b.Conversation, &b.Seq, &b.Room, &b.Sound,
+			&b.Emoji)
 		if err != nil {
 			return err
 		}

@@ -2,7 +2,6 @@ package filedb
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"time"
 
@@ -33,31 +32,17 @@ func (s *Store) Each(ctx context.Context, owner string, do func(Stored) error) e
 
 // Count returns the number of files that [Store.Each] would list.
 func Count(ctx context.Context, db *storage.DB, owner string) (n int, err error) {
-	err = db.Read(ctx, func(q storage.Querier) error {
-		return q.QueryRowContext(ctx, `SELECT count(*) FROM files
-			WHERE owner = $1 AND content > 0 AND (expires_at IS NULL OR expires_at > $2)`,
-			owner, millis(time.Now())).Scan(&n)
-	})
-	return n, err
+	return storage.One[int](ctx, db, `SELECT count(*) FROM files
+		WHERE owner = $1 AND content > 0 AND (expires_at IS NULL OR expires_at > $2)`, owner, millis(time.Now()))
 }
 
 // after returns the next files of a user after an id.
 func (s *Store) after(ctx context.Context, owner, last string) (files []Stored, err error) {
-	err = s.DB.Read(ctx, func(q storage.Querier) error {
-		return storage.Each(ctx, q, `SELECT conversation, content, preview, details FROM files
-			WHERE owner = $1 AND id > $2 AND content > 0 AND (expires_at IS NULL OR expires_at > $3)
-			ORDER BY id LIMIT $4`, []any{owner, last, millis(time.Now()), exportPage}, func(scan func(...any) error) error {
-			k := Stored{Owner: owner}
-			var details string
-			if err := scan(&k.Conversation, &k.content, &k.preview, &details); err != nil {
-				return err
-			}
-			if err := json.Unmarshal([]byte(details), &k.File); err != nil {
-				return err
-			}
-			files = append(files, k)
-			return nil
+	return storage.All(ctx, s.DB, `SELECT conversation, content, preview, details FROM files
+		WHERE owner = $1 AND id > $2 AND content > 0 AND (expires_at IS NULL OR expires_at > $3)
+		ORDER BY id LIMIT $4`, []any{owner, last, millis(time.Now()), exportPage},
+		func(k *Stored) []any {
+			k.Owner = owner
+			return []any{&k.Conversation, &k.content, &k.preview, storage.JSON(&k.File)}
 		})
-	})
-	return files, err
 }

@@ -20,16 +20,7 @@ func Orphans(ctx context.Context, db *storage.DB, keys []string) ([]string, erro
 		ids[i] = fileOfKey(key)
 	}
 	placeholders, args := storage.List(ids)
-	known := make(map[string]bool, len(ids))
-	err := db.Read(ctx, func(q storage.Querier) error {
-		return storage.Each(ctx, q, `SELECT id FROM files WHERE id IN `+placeholders, args,
-			func(scan func(...any) error) error {
-				var id string
-				err := scan(&id)
-				known[id] = true
-				return err
-			})
-	})
+	known, err := storage.Map[string, bool](ctx, db, `SELECT id, TRUE FROM files WHERE id IN `+placeholders, args...)
 	if err != nil {
 		return nil, fmt.Errorf("look up files: %w", err)
 	}

@@ -24,9 +24,7 @@ func FindUnattached(ctx context.Context, q storage.Querier, ids []string) (map[s
 	}
 	placeholders, args := storage.List(ids)
 	now := millis(time.Now())
-	err := storage.Each(
-		ctx,
-		q,
+	err := storage.Each(ctx, q,
 		`SELECT id, owner, details, expires_at FROM files WHERE conversation = 0 AND content > 0 AND id IN `+placeholders,
 		args,
 		func(scan func(...any) error) error {
@@ -43,8 +41,7 @@ func FindUnattached(ctx context.Context, q storage.Querier, ids []string) (map[s
 				found[id] = f
 			}
 			return nil
-		},
-	)
+		})
 	if err != nil {
 		return nil, fmt.Errorf("find files: %w", err)
 	}
@@ -58,13 +55,13 @@ func Attach(ctx context.Context, q storage.Querier, files []File, conversation i
 		expires = millis(time.Now().Add(ephemeralTTL))
 	}
 	for _, f := range files {
-		result, err := q.ExecContext(ctx, `UPDATE files SET conversation = $1, seq = $2, expires_at = $3
-			WHERE id = $4 AND conversation = 0 AND expires_at > $5`, conversation, seq, expires, f.ID,
-			millis(time.Now()))
+		n, err := storage.Affected(q.ExecContext(ctx, `UPDATE files SET conversation = $1, seq = $2, expires_at = $3
+			WHERE id = $4 AND conversation = 0 AND expires_at > $5`,
+			conversation, seq, expires, f.ID, millis(time.Now())))
 		if err != nil {
 			return fmt.Errorf("attach file: %w", err)
 		}
-		if n, err := result.RowsAffected(); err != nil || n == 0 {
+		if n == 0 {
 			return fmt.Errorf("attach file %s: %w", f.ID, ErrNotFound) // attached or deleted concurrently
 		}
 	}

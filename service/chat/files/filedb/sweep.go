@@ -129,20 +129,13 @@ func (s *Store) deleteParts(ctx context.Context, id string) error {
 			return fmt.Errorf("delete parts of an upload: %w", err)
 		}
 	}
-	return s.DB.Write(ctx, func(q storage.Querier) error {
-		_, err := q.ExecContext(ctx, `UPDATE files SET tidy = 1 WHERE id = $1 AND blobs = $2`, id, blobs)
-		return err
-	})
+	return s.DB.Exec(ctx, `UPDATE files SET tidy = 1 WHERE id = $1 AND blobs = $2`, id, blobs)
 }
 
 // Remove deletes one of a user's unattached uploads, or all if id is empty.
 func (s *Store) Remove(ctx context.Context, owner, id string) error {
-	err := s.DB.Write(ctx, func(q storage.Querier) error {
-		_, err := q.ExecContext(ctx,
-			`UPDATE files SET expires_at = 0 WHERE owner = $1 AND conversation = 0 AND (id = $2 OR $2 = '')`, owner,
-			id)
-		return err
-	})
+	err := s.DB.Exec(ctx,
+		`UPDATE files SET expires_at = 0 WHERE owner = $1 AND conversation = 0 AND (id = $2 OR $2 = '')`, owner, id)
 	if err != nil {
 		return fmt.Errorf("delete an upload: %w", err)
 	}
@@ -151,13 +144,5 @@ func (s *Store) Remove(ctx context.Context, owner, id string) error {
 }
 
 func (s *Store) list(ctx context.Context, query string, args ...any) (all []stale, err error) {
-	err = s.DB.Read(ctx, func(q storage.Querier) error {
-		return storage.Each(ctx, q, query, args, func(scan func(...any) error) error {
-			var f stale
-			err := scan(&f.id, &f.blobs)
-			all = append(all, f)
-			return err
-		})
-	})
-	return all, err
+	return storage.All(ctx, s.DB, query, args, func(f *stale) []any { return []any{&f.id, &f.blobs} })
 }

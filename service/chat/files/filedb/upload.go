@@ -108,10 +108,7 @@ func count(ctx context.Context, q storage.Querier, quotaKey string, space int64)
 
 // Used returns the total space used, including uploads in progress.
 func (s *Store) Used(ctx context.Context) (used int64, err error) {
-	err = s.DB.Read(ctx, func(q storage.Querier) error {
-		return q.QueryRowContext(ctx, `SELECT coalesce(sum(bytes), 0) FROM file_space WHERE holder = ''`).Scan(&used)
-	})
-	return used, err
+	return storage.One[int64](ctx, s.DB, `SELECT coalesce(sum(bytes), 0) FROM file_space WHERE holder = ''`)
 }
 
 // refund undoes charge.
@@ -129,12 +126,12 @@ func refund(ctx context.Context, q storage.Querier, quotaKey string, space int64
 
 // Upload returns one of a user's unattached uploads.
 func (s *Store) Upload(ctx context.Context, id, owner string) (u Upload, err error) {
-	var details, parts string
+	var parts string
 	var content int
 	err = s.DB.Read(ctx, func(q storage.Querier) error {
 		return q.QueryRowContext(ctx, `SELECT owner, holder, length, metadata, received, parts, content, details FROM files
 			WHERE id = $1 AND owner = $2 AND conversation = 0 AND expires_at > $3`, id, owner, millis(time.Now())).
-			Scan(&u.Owner, &u.QuotaKey, &u.Length, &u.Metadata, &u.Received, &parts, &content, &details)
+			Scan(&u.Owner, &u.QuotaKey, &u.Length, &u.Metadata, &u.Received, &parts, &content, storage.JSON(&u.File))
 	})
 	if errors.Is(err, sql.ErrNoRows) {
 		return u, ErrNotFound
@@ -143,7 +140,7 @@ func (s *Store) Upload(ctx context.Context, id, owner string) (u Upload, err err
 		return u, fmt.Errorf("find an upload: %w", err)
 	}
 	u.Complete, u.parts = content > 0, strings.Fields(parts)
-	return u, json.Unmarshal([]byte(details), &u.File)
+	return u, nil
 }
 
 func key(id string, number int) string { return id + "." + strconv.Itoa(number) }
@@ -158,14 +155,11 @@ func (s *Store) Append(ctx context.Context, u Upload, part *os.File, size int64)
 	added := false
 	if err = s.Blobs.Put(ctx, key(u.ID, number), part); err == nil {
 		err = s.DB.Write(ctx, func(q storage.Querier) error {
-			result, err := q.ExecContext(ctx, `UPDATE files SET received = $1, parts = parts || $2, expires_at = $3
+			n, err := storage.Affected(q.ExecContext(ctx,
+				`UPDATE files SET received = $1, parts = parts || $2, expires_at = $3
 				WHERE id = $4 AND received = $5 AND content = 0 AND conversation = 0 AND expires_at > $6`, // not deleted meanwhile
 				u.Received+size, " "+strconv.Itoa(number), millis(time.Now().Add(unattachedTTL)), u.ID, u.Received,
-				millis(time.Now()))
-			if err != nil {
-				return err
-			}
-			n, err := result.RowsAffected()
+				millis(time.Now())))
 			added = n == 1
 			return err
 		})
@@ -265,11 +259,10 @@ type Stored struct {
 
 // Get returns a file.
 func (s *Store) Get(ctx context.Context, id string) (k Stored, err error) {
-	var details string
 	err = s.DB.Read(ctx, func(q storage.Querier) error {
 		return q.QueryRowContext(ctx, `SELECT owner, conversation, content, preview, details FROM files
 			WHERE id = $1 AND content > 0 AND (expires_at IS NULL OR expires_at > $2)`, id, millis(time.Now())).
-			Scan(&k.Owner, &k.Conversation, &k.content, &k.preview, &details)
+			Scan(&k.Owner, &k.Conversation, &k.content, &k.preview, storage.JSON(&k.File))
 	})
 	if errors.Is(err, sql.ErrNoRows) {
 		return k, ErrNotFound
@@ -277,7 +270,7 @@ func (s *Store) Get(ctx context.Context, id string) (k Stored, err error) {
 	if err != nil {
 		return k, fmt.Errorf("find a file: %w", err)
 	}
-	return k, json.Unmarshal([]byte(details), &k.File)
+	return k, nil
 }
 
 // Open opens a file's content. The caller must close it.

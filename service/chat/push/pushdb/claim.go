@@ -32,14 +32,10 @@ const Corrected = "corrected"
 
 // Next returns when the next push is due, or the zero time if there is none.
 func (s *Store) Next(ctx context.Context) (due time.Time, err error) {
-	err = s.db.Read(ctx, func(q storage.Querier) error {
-		var first sql.NullInt64
-		err := q.QueryRowContext(ctx, `SELECT min(due_at) FROM pushes WHERE due_at IS NOT NULL`).Scan(&first)
-		if first.Valid {
-			due = time.UnixMilli(first.Int64)
-		}
-		return err
-	})
+	first, err := storage.One[sql.NullInt64](ctx, s.db, `SELECT min(due_at) FROM pushes WHERE due_at IS NOT NULL`)
+	if first.Valid {
+		due = time.UnixMilli(first.Int64)
+	}
 	return due, wrap("find next push", err)
 }
 
@@ -49,24 +45,15 @@ func (s *Store) Claim(ctx context.Context, now, lease time.Time, limit int) (cla
 	if s.db.Postgres() {
 		locking = ` FOR UPDATE SKIP LOCKED` // other nodes claim the next rows
 	}
-	err = s.db.Write(ctx, func(q storage.Querier) error {
-		claimed = nil
-		err := storage.Each(
-			ctx,
-			q,
+	err = s.db.Write(ctx, func(q storage.Querier) (err error) {
+		claimed, err = storage.All(ctx, q,
 			`UPDATE pushes SET due_at = $1, attempts = attempts + 1, shown = 1 WHERE (device, conversation, call) IN
 			(SELECT device, conversation, call FROM pushes WHERE due_at <= $2 ORDER BY due_at LIMIT $3`+locking+`)
 			RETURNING device, conversation, call, seq, over, until, attempts`,
 			[]any{lease.UnixMilli(), now.UnixMilli(), limit},
-			func(scan func(...any) error) error {
-				var p Push
-				var until int64
-				err := scan(&p.Device, &p.Conversation, &p.Call, &p.Seq, &p.Over, &until, &p.Attempts)
-				p.Until = time.UnixMilli(until)
-				claimed = append(claimed, p)
-				return err
-			},
-		)
+			func(p *Push) []any {
+				return []any{&p.Device, &p.Conversation, &p.Call, &p.Seq, &p.Over, storage.Time(&p.Until), &p.Attempts}
+			})
 		if err != nil || len(claimed) == 0 {
 			return err
 		}

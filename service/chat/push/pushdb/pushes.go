@@ -66,8 +66,7 @@ func (s *Store) execute(ctx context.Context, op string, f func(do func(query str
 // is unsubscribed.
 func (s *Store) Subscribe(ctx context.Context, sub Subscription, now time.Time) error {
 	return wrap("store subscription", s.db.Write(ctx, func(q storage.Querier) error {
-		var person int64
-		err := q.QueryRowContext(ctx, `SELECT person FROM devices WHERE id = $1`, sub.Device).Scan(&person)
+		person, err := storage.One[int64](ctx, q, `SELECT person FROM devices WHERE id = $1`, sub.Device)
 		if errors.Is(err, sql.ErrNoRows) {
 			return ErrNotFound
 		}
@@ -124,9 +123,8 @@ func (s *Store) Settings(ctx context.Context, user, device string) (subscribed b
 
 // Quiet returns a user's quiet hours, or nil.
 func (s *Store) Quiet(ctx context.Context, user string) (quiet *Quiet, err error) {
-	err = s.db.Read(ctx, func(q storage.Querier) error {
-		quiet, err = quietHours(ctx, q, user)
-		return err
+	quiet, err = storage.ReadValue(ctx, s.db, func(q storage.Querier) (*Quiet, error) {
+		return quietHours(ctx, q, user)
 	})
 	return quiet, wrap("read quiet hours", err)
 }
@@ -144,9 +142,8 @@ func quietHours(ctx context.Context, q storage.Querier, user string) (*Quiet, er
 // SetQuiet sets a user's quiet hours; nil clears them. It returns ErrNotFound for an unknown account.
 func (s *Store) SetQuiet(ctx context.Context, user string, quiet *Quiet) error {
 	return wrap("set quiet hours", s.db.Write(ctx, func(q storage.Querier) error {
-		var person int64
-		err := q.QueryRowContext(ctx, `SELECT a.person FROM accounts a JOIN people p ON p.key = a.person WHERE p.id = $1`, user).
-			Scan(&person)
+		person, err := storage.One[int64](ctx, q,
+			`SELECT a.person FROM accounts a JOIN people p ON p.key = a.person WHERE p.id = $1`, user)
 		switch {
 		case errors.Is(err, sql.ErrNoRows):
 			return ErrNotFound
@@ -209,9 +206,8 @@ const wantsMentions = `COALESCE((SELECT m.notify = 'mentions' AND m.read_seq < $
 func (s *Store) Announce(ctx context.Context, p Post, due, until time.Time) (found bool, err error) {
 	of := []any{int64(p.Conversation), p.Seq, p.From}
 	err = s.db.Read(ctx, func(q storage.Querier) error {
-		var devices int
-		err := q.QueryRowContext(ctx, `SELECT count(*) FROM (SELECT d.device`+fromRecipients+` LIMIT 1) AS one`, of...).
-			Scan(&devices)
+		devices, err := storage.One[int](ctx, q,
+			`SELECT count(*) FROM (SELECT d.device`+fromRecipients+` LIMIT 1) AS one`, of...)
 		found = devices > 0
 		return err
 	})
@@ -267,8 +263,7 @@ const whereShown = ` conversation = $1 AND seq >= $2 AND call = '' AND over IN (
 func (s *Store) Correct(ctx context.Context, id postdb.ID, seq int) (found bool, err error) {
 	of := []any{int64(id), seq}
 	err = s.db.Read(ctx, func(q storage.Querier) error {
-		var devices int
-		err := q.QueryRowContext(ctx, `SELECT count(*) FROM pushes WHERE`+whereShown, of...).Scan(&devices)
+		devices, err := storage.One[int](ctx, q, `SELECT count(*) FROM pushes WHERE`+whereShown, of...)
 		found = devices > 0
 		return err
 	})
@@ -308,8 +303,7 @@ func (s *Store) Read(ctx context.Context, user, device string, id postdb.ID, seq
 		AND conversation = $2 AND call = '' AND seq <= $3 AND over = ''`
 	of := []any{user, int64(id), seq}
 	err = s.db.Read(ctx, func(q storage.Querier) error {
-		var shown int
-		err := q.QueryRowContext(ctx, `SELECT count(*) FROM pushes WHERE`+theirs, of...).Scan(&shown)
+		shown, err := storage.One[int](ctx, q, `SELECT count(*) FROM pushes WHERE`+theirs, of...)
 		found = shown > 0
 		return err
 	})
@@ -339,8 +333,7 @@ func (s *Store) Ring(ctx context.Context, user, call string, until time.Time) er
 // Silence queues dismissals for a call's notifications and reports whether there are any.
 func (s *Store) Silence(ctx context.Context, call, reason string, until time.Time) (found bool, err error) {
 	err = s.db.Read(ctx, func(q storage.Querier) error {
-		var ringing int
-		err := q.QueryRowContext(ctx, `SELECT count(*) FROM pushes WHERE call = $1 AND call <> ''`, call).Scan(&ringing)
+		ringing, err := storage.One[int](ctx, q, `SELECT count(*) FROM pushes WHERE call = $1 AND call <> ''`, call)
 		found = ringing > 0
 		return err
 	})

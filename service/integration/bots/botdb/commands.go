@@ -78,16 +78,13 @@ func (s *Store) Find(ctx context.Context, name string) (Command, bool, error) {
 }
 
 func (s *Store) list(ctx context.Context, query string, args ...any) (all []Command, err error) {
-	err = s.db.Read(ctx, func(q storage.Querier) error {
-		all = nil
-		return storage.Each(ctx, q, query, args, func(scan func(...any) error) error {
-			var c Command
-			var role accountdb.Role
-			err := scan(&c.Name, &c.About, &c.Bot.ID, &c.Bot.Name, &role)
-			c.Bot.Moderates = role == accountdb.Moderator
-			all = append(all, c)
-			return err
-		})
+	err = storage.Each(ctx, s.db, query, args, func(scan func(...any) error) error {
+		var c Command
+		var role accountdb.Role
+		err := scan(&c.Name, &c.About, &c.Bot.ID, &c.Bot.Name, &role)
+		c.Bot.Moderates = role == accountdb.Moderator
+		all = append(all, c)
+		return err
 	})
 	if err != nil {
 		return nil, fmt.Errorf("list bot commands: %w", err)

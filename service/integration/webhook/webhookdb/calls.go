@@ -44,13 +44,7 @@ func AdvanceCall(ctx context.Context, q storage.Querier, c Call, now time.Time) 
 
 // OpenCalls returns the calls whose end is not queued yet.
 func OpenCalls(ctx context.Context, q storage.Querier) (calls []Call, err error) {
-	err = storage.Each(ctx, q, `SELECT id, stage, owner, body FROM webhook_calls WHERE stage < $1 ORDER BY id`,
-		[]any{int(Finished)},
-		func(scan func(...any) error) error {
-			var c Call
-			err := scan(&c.ID, &c.Stage, &c.Owner, &c.Body)
-			calls = append(calls, c)
-			return err
-		})
+	calls, err = storage.All(ctx, q, `SELECT id, stage, owner, body FROM webhook_calls WHERE stage < $1 ORDER BY id`,
+		[]any{int(Finished)}, func(c *Call) []any { return []any{&c.ID, &c.Stage, &c.Owner, &c.Body} })
 	return calls, wrap("read open calls", err)
 }

@@ -76,59 +76,32 @@ type Summary struct {
 
 // List returns the non-empty queues, oldest first.
 func (s *Store) List(ctx context.Context, limit int) (all []Summary, err error) {
-	err = s.db.Read(ctx, func(q storage.Querier) error {
-		return storage.Each(
-			ctx,
-			q,
-			`SELECT e.receiver, e.subject, count(*), min(e.at), COALESCE(min(q.due_at), 0), COALESCE(min(q.attempts), 0), COALESCE(min(q.error), '')
-			FROM webhook_events e LEFT JOIN webhook_queues q ON q.receiver = e.receiver AND q.subject = e.subject
-			WHERE e.taken_at IS NULL GROUP BY e.receiver, e.subject ORDER BY min(e.at) LIMIT $1`,
-			[]any{limit},
-			func(scan func(...any) error) error {
-				var one Summary
-				var since, due int64
-				err := scan(&one.Receiver, &one.Subject, &one.Waiting, &since, &due, &one.Attempts, &one.Error)
-				one.Since, one.Due = time.UnixMilli(since), time.UnixMilli(due)
-				all = append(all, one)
-				return err
-			},
-		)
-	})
+	all, err = storage.All(ctx, s.db,
+		`SELECT e.receiver, e.subject, count(*), min(e.at), COALESCE(min(q.due_at), 0), COALESCE(min(q.attempts), 0), COALESCE(min(q.error), '')
+		FROM webhook_events e LEFT JOIN webhook_queues q ON q.receiver = e.receiver AND q.subject = e.subject
+		WHERE e.taken_at IS NULL GROUP BY e.receiver, e.subject ORDER BY min(e.at) LIMIT $1`, []any{limit},
+		func(one *Summary) []any {
+			return []any{
+				&one.Receiver, &one.Subject, &one.Waiting, storage.Time(&one.Since), storage.Time(&one.Due),
+				&one.Attempts, &one.Error,
+			}
+		})
 	return all, wrap("list queues", err)
 }
 
 // Count returns how many events wait for each receiver.
 func (s *Store) Count(ctx context.Context) (waiting map[string]int, err error) {
-	waiting = make(map[string]int)
-	err = s.db.Read(ctx, func(q storage.Querier) error {
-		return storage.Each(ctx, q,
-			`SELECT receiver, count(*) FROM webhook_events WHERE taken_at IS NULL GROUP BY receiver`, nil,
-			func(scan func(...any) error) error {
-				var receiver string
-				var n int
-				err := scan(&receiver, &n)
-				waiting[receiver] = n
-				return err
-			})
-	})
+	waiting, err = storage.Map[string, int](ctx, s.db,
+		`SELECT receiver, count(*) FROM webhook_events WHERE taken_at IS NULL GROUP BY receiver`)
 	return waiting, wrap("count pending events", err)
 }
 
 // TryNow makes a queue due now and returns the number affected. An empty subject selects all of the receiver's queues.
 func (s *Store) TryNow(ctx context.Context, of Queue, now time.Time) (queues int64, err error) {
-	err = s.db.Write(ctx, func(q storage.Querier) error {
-		done, err := q.ExecContext(
-			ctx,
+	queues, err = storage.WriteValue(ctx, s.db, func(q storage.Querier) (int64, error) {
+		return storage.Affected(q.ExecContext(ctx,
 			`UPDATE webhook_queues SET due_at = $1 WHERE receiver = $2 AND (subject = $3 OR $3 = '') AND due_at IS NOT NULL AND holder = ''`,
-			now.UnixMilli(),
-			of.Receiver,
-			of.Subject,
-		)
-		if err != nil {
-			return err
-		}
-		queues, err = done.RowsAffected()
-		return err
+			now.UnixMilli(), of.Receiver, of.Subject))
 	})
 	return queues, wrap("try events again", err)
 }
@@ -141,14 +114,9 @@ func (s *Store) Drop(ctx context.Context, of Queue, first bool, now time.Time) (
 		only = ` AND NOT EXISTS (SELECT 1 FROM webhook_events o WHERE o.receiver = webhook_events.receiver AND o.subject = webhook_events.subject
 			AND o.taken_at IS NULL AND o.number < webhook_events.number)`
 	}
-	err = s.db.Write(ctx, func(q storage.Querier) error {
-		done, err := q.ExecContext(ctx, discard+`receiver = $2 AND (subject = $3 OR $3 = '')`+only,
-			now.UnixMilli(), of.Receiver, of.Subject)
-		if err != nil {
-			return err
-		}
-		events, err = done.RowsAffected()
-		return err
+	events, err = storage.WriteValue(ctx, s.db, func(q storage.Querier) (int64, error) {
+		return storage.Affected(q.ExecContext(ctx, discard+`receiver = $2 AND (subject = $3 OR $3 = '')`+only,
+			now.UnixMilli(), of.Receiver, of.Subject))
 	})
 	return events, wrap("drop events", err)
 }
@@ -180,15 +148,6 @@ func (s *Store) Resume(ctx context.Context, receiver string) error {
 
 // AllGone returns the URLs of disabled receivers, by name.
 func (s *Store) AllGone(ctx context.Context) (gone map[string]string, err error) {
-	gone = make(map[string]string)
-	err = s.db.Read(ctx, func(q storage.Querier) error {
-		return storage.Each(ctx, q, `SELECT receiver, url FROM webhook_gone`, nil, func(scan func(...any) error) error {
-			var receiver string
-			var url string
-			err := scan(&receiver, &url)
-			gone[receiver] = url
-			return err
-		})
-	})
+	gone, err = storage.Map[string, string](ctx, s.db, `SELECT receiver, url FROM webhook_gone`)
 	return gone, wrap("read which receivers are gone", err)
 }

@@ -40,20 +40,13 @@ func Enter(ctx context.Context, q storage.Querier, p Person) (entered, first boo
 	if err != nil {
 		return false, false, wrap("check room occupancy", err)
 	}
-	added, err := q.ExecContext(
-		ctx,
+	n, err := storage.Affected(q.ExecContext(ctx,
 		`INSERT INTO webhook_people (participant, room, owner, body) VALUES ($1, $2, $3, $4)
-		ON CONFLICT (participant) DO NOTHING`,
-		p.Participant,
-		p.Room,
-		p.Owner,
-		p.Body,
-	)
+		ON CONFLICT (participant) DO NOTHING`, p.Participant, p.Room, p.Owner, p.Body))
 	if err != nil {
 		return false, false, wrap("record join", err)
 	}
-	n, err := added.RowsAffected()
-	return n > 0, n > 0 && others == 0, err
+	return n > 0, n > 0 && others == 0, nil
 }
 
 // Leave records a departure. left is false for an unknown participant, and last is true if the room is now empty.
@@ -75,13 +68,12 @@ func Leave(ctx context.Context, q storage.Querier, participant string) (left, la
 
 // Participants returns a room's reported participants, filtered by owner unless it is empty.
 func Participants(ctx context.Context, q storage.Querier, room, owner string) (participants []Person, err error) {
-	err = storage.Each(ctx, q, `SELECT participant, owner, body FROM webhook_people
-		WHERE room = $1 AND (owner = $2 OR $2 = '') ORDER BY participant`, []any{room, owner}, func(scan func(...any) error) error {
-		p := Person{Room: room}
-		err := scan(&p.Participant, &p.Owner, &p.Body)
-		participants = append(participants, p)
-		return err
-	})
+	participants, err = storage.All(ctx, q, `SELECT participant, owner, body FROM webhook_people
+		WHERE room = $1 AND (owner = $2 OR $2 = '') ORDER BY participant`, []any{room, owner},
+		func(p *Person) []any {
+			p.Room = room
+			return []any{&p.Participant, &p.Owner, &p.Body}
+		})
 	return participants, wrap("list participants", err)
 }
 
@@ -96,18 +88,8 @@ type Owned struct{ Room, Owner string }
 
 // Occupied returns the rooms that receivers believe to have participants.
 func Occupied(ctx context.Context, q storage.Querier) (all []Owned, err error) {
-	err = storage.Each(
-		ctx,
-		q,
-		`SELECT DISTINCT room, owner FROM webhook_people ORDER BY room, owner`,
-		nil,
-		func(scan func(...any) error) error {
-			var o Owned
-			err := scan(&o.Room, &o.Owner)
-			all = append(all, o)
-			return err
-		},
-	)
+	all, err = storage.All(ctx, q, `SELECT DISTINCT room, owner FROM webhook_people ORDER BY room, owner`, nil,
+		func(o *Owned) []any { return []any{&o.Room, &o.Owner} })
 	return all, wrap("read the occupied rooms", err)
 }
 

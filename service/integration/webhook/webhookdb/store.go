@@ -128,25 +128,20 @@ const (
 
 // Next returns when the first of these queues of a receiver is due; zero if there is none.
 func (s *Store) Next(ctx context.Context, receiver string, which Attempt) (due time.Time, err error) {
-	err = s.db.Read(ctx, func(q storage.Querier) error {
-		var at sql.NullInt64
-		err := q.QueryRowContext(ctx, `SELECT min(due_at) FROM webhook_queues WHERE receiver = $1 AND due_at IS NOT NULL AND `+string(which), receiver).
-			Scan(&at)
-		if at.Valid {
-			due = time.UnixMilli(at.Int64)
-		}
-		return err
-	})
+	at, err := storage.One[sql.NullInt64](ctx, s.db,
+		`SELECT min(due_at) FROM webhook_queues WHERE receiver = $1 AND due_at IS NOT NULL AND `+string(which),
+		receiver)
+	if at.Valid {
+		due = time.UnixMilli(at.Int64)
+	}
 	return due, wrap("find next due queue", err)
 }
 
 // Busy reports whether a queue of a receiver is due or claimed.
 func (s *Store) Busy(ctx context.Context, receiver string, now time.Time) (busy bool, err error) {
-	err = s.db.Read(ctx, func(q storage.Querier) error {
-		return q.QueryRowContext(ctx, `SELECT EXISTS (SELECT 1 FROM webhook_queues WHERE receiver = $1 AND (due_at <= $2 OR holder <> ''))`,
-			receiver, now.UnixMilli()).
-			Scan(&busy)
-	})
+	busy, err = storage.One[bool](ctx, s.db,
+		`SELECT EXISTS (SELECT 1 FROM webhook_queues WHERE receiver = $1 AND (due_at <= $2 OR holder <> ''))`,
+		receiver, now.UnixMilli())
 	return busy, wrap("look for deliveries in progress", err)
 }
 
@@ -166,22 +161,15 @@ func (s *Store) Claim(
 	if s.db.Postgres() {
 		locking = ` FOR UPDATE SKIP LOCKED` // other nodes take the next ones meanwhile
 	}
-	err = s.db.Write(ctx, func(q storage.Querier) error {
-		claims = nil
-		return storage.Each(
-			ctx,
-			q,
+	claims, err = storage.WriteValue(ctx, s.db, func(q storage.Querier) ([]Claim, error) {
+		return storage.All(ctx, q,
 			`UPDATE webhook_queues SET due_at = $1, holder = $2 WHERE receiver = $3 AND subject IN
 			(SELECT subject FROM webhook_queues WHERE receiver = $3 AND due_at <= $4 AND `+string(which)+` ORDER BY due_at LIMIT $5`+locking+`)
-			RETURNING subject, attempts`,
-			[]any{until.UnixMilli(), holder, receiver, now.UnixMilli(), limit},
-			func(scan func(...any) error) error {
-				c := Claim{Queue: Queue{Receiver: receiver}, Holder: holder}
-				err := scan(&c.Subject, &c.Attempts)
-				claims = append(claims, c)
-				return err
-			},
-		)
+			RETURNING subject, attempts`, []any{until.UnixMilli(), holder, receiver, now.UnixMilli(), limit},
+			func(c *Claim) []any {
+				c.Receiver, c.Holder = receiver, holder
+				return []any{&c.Subject, &c.Attempts}
+			})
 	})
 	return claims, wrap("claim queues", err)
 }
@@ -206,11 +194,9 @@ func (s *Store) Advance(ctx context.Context, c Claim, delivered *Event, now, unt
 			return nil
 		}
 		w := Event{Receiver: c.Receiver, Subject: c.Subject}
-		var at int64
 		err = q.QueryRowContext(ctx, `SELECT id, at, body FROM webhook_events
 			WHERE receiver = $1 AND subject = $2 AND taken_at IS NULL ORDER BY number LIMIT 1`, c.Receiver, c.Subject).
-			Scan(&w.ID, &at, &w.Body)
-		w.At = time.UnixMilli(at)
+			Scan(&w.ID, storage.Time(&w.At), &w.Body)
 		due, holder := sql.NullInt64{Int64: until.UnixMilli(), Valid: true}, c.Holder
 		switch {
 		case errors.Is(err, sql.ErrNoRows):
@@ -249,35 +235,20 @@ func (s *Store) lock(ctx context.Context, q storage.Querier, c Claim) (own bool,
 
 // Retry releases a claim after a failed delivery and schedules the next attempt.
 func (s *Store) Retry(ctx context.Context, c Claim, due time.Time, failure string) error {
-	return wrap("reschedule event", s.db.Write(ctx, func(q storage.Querier) error {
-		_, err := q.ExecContext(
-			ctx,
-			`UPDATE webhook_queues SET due_at = $1, holder = '', attempts = attempts + 1, error = $2
-			WHERE receiver = $3 AND subject = $4 AND holder = $5`,
-			due.UnixMilli(),
-			failure,
-			c.Receiver,
-			c.Subject,
-			c.Holder,
-		)
-		return err
-	}))
+	return wrap("reschedule event", s.db.Exec(ctx,
+		`UPDATE webhook_queues SET due_at = $1, holder = '', attempts = attempts + 1, error = $2
+		WHERE receiver = $3 AND subject = $4 AND holder = $5`,
+		due.UnixMilli(), failure, c.Receiver, c.Subject, c.Holder))
 }
 
 // Release ends a claim before its first event was sent.
 func (s *Store) Release(ctx context.Context, c Claim, now time.Time) error {
-	return wrap("release claim", s.db.Write(ctx, func(q storage.Querier) error {
-		_, err := q.ExecContext(ctx, `UPDATE webhook_queues SET due_at = $1, holder = ''
-			WHERE receiver = $2 AND subject = $3 AND holder = $4`, now.UnixMilli(), c.Receiver, c.Subject, c.Holder)
-		return err
-	}))
+	return wrap("release claim", s.db.Exec(ctx, `UPDATE webhook_queues SET due_at = $1, holder = ''
+		WHERE receiver = $2 AND subject = $3 AND holder = $4`, now.UnixMilli(), c.Receiver, c.Subject, c.Holder))
 }
 
 // ReleaseAll ends the claims of an earlier run, which no other node can have.
 func (s *Store) ReleaseAll(ctx context.Context, now time.Time) error {
-	return wrap("release stale claims", s.db.Write(ctx, func(q storage.Querier) error {
-		_, err := q.ExecContext(ctx, `UPDATE webhook_queues SET due_at = $1, holder = '' WHERE holder <> ''`,
-			now.UnixMilli())
-		return err
-	}))
+	return wrap("release stale claims", s.db.Exec(ctx,
+		`UPDATE webhook_queues SET due_at = $1, holder = '' WHERE holder <> ''`, now.UnixMilli()))
 }

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"time"
 
 	"hubbub/internal/storage"
 	"hubbub/room"
@@ -16,11 +15,11 @@ import (
 var ErrNoRoom = errors.New("persistent room not found")
 
 // All returns the keys of all rooms, ordered by room name.
-func All(ctx context.Context, q storage.Querier) ([]Keys, error) { return read(ctx, q, "") }
+func All(ctx context.Context, from storage.Reader) ([]Keys, error) { return read(ctx, from, "") }
 
 // IssuedBy is All for the keys that a user has created.
-func IssuedBy(ctx context.Context, q storage.Querier, user string) ([]Keys, error) {
-	return read(ctx, q, "AND k.issuer_user = $1", user)
+func IssuedBy(ctx context.Context, from storage.Reader, user string) ([]Keys, error) {
+	return read(ctx, from, "AND k.issuer_user = $1", user)
 }
 
 // Keys are the keys of one room. They are sent between nodes as JSON.
@@ -33,20 +32,17 @@ type Keys struct {
 // Key identifies the room in a mirror.
 func (k Keys) Key() string { return k.Name }
 
-func read(ctx context.Context, q storage.Querier, condition string, args ...any) ([]Keys, error) {
+func read(ctx context.Context, from storage.Reader, condition string, args ...any) ([]Keys, error) {
 	var all []Keys
 	query := `SELECT r.name, k.room, k.id, k.name, k.secret, k.created_at, k.issuer, k.show_speakers
 		FROM broadcast_keys k JOIN rooms r ON r.key = k.room
 		WHERE r.removed_at = 0 ` + condition + ` ORDER BY r.name, k.created_at, k.id`
-	err := storage.Each(ctx, q, query, args, func(scan func(...any) error) error {
-		var name, issuer string
-		var roomKey, created int64
+	err := storage.Each(ctx, from, query, args, func(scan func(...any) error) error {
+		var name string
+		var roomKey int64
 		var k room.BroadcastKey
-		err := scan(&name, &roomKey, &k.ID, &k.Name, &k.Secret, &created, &issuer, &k.ShowSpeakers)
-		if err == nil && issuer != "" {
-			err = json.Unmarshal([]byte(issuer), &k.Issuer)
-		}
-		k.CreatedAt = time.UnixMilli(created)
+		err := scan(&name, &roomKey, &k.ID, &k.Name, &k.Secret, storage.Time(&k.CreatedAt),
+			storage.OptionalJSON(&k.Issuer), &k.ShowSpeakers)
 		if len(all) == 0 || all[len(all)-1].Room != roomKey {
 			all = append(all, Keys{Name: name, Room: roomKey})
 		}
@@ -62,12 +58,13 @@ func read(ctx context.Context, q storage.Querier, condition string, args ...any)
 // Add adds a key unless one has its ID. It fails with ErrNoRoom and room.ErrTooManyKeys.
 func Add(ctx context.Context, q storage.Querier, roomKey int64, k room.BroadcastKey) error {
 	// Lock the room row to serialize the limit check.
-	result, err := q.ExecContext(ctx, `UPDATE rooms SET key = key WHERE key = $1 AND removed_at = 0`, roomKey)
+	n, err := storage.Affected(q.ExecContext(ctx, `UPDATE rooms SET key = key WHERE key = $1 AND removed_at = 0`,
+		roomKey))
 	if err != nil {
 		return fmt.Errorf("add broadcast key: %w", err)
 	}
-	if n, err := result.RowsAffected(); err != nil || n == 0 {
-		return errors.Join(ErrNoRoom, err)
+	if n == 0 {
+		return ErrNoRoom
 	}
 	present, err := read(ctx, q, "AND k.room = $1", roomKey)
 	if err != nil {

@@ -76,17 +76,15 @@ func Begin(ctx context.Context, q storage.Querier, r Recording) error {
 // Add stores a chunk and returns the updated recording, or ErrGone.
 func Add(ctx context.Context, q storage.Querier, p Chunk, now time.Time) (r Recording, err error) {
 	r.ID = p.Recording
-	var ended int64
 	err = q.QueryRowContext(ctx, `UPDATE recordings SET heard_at = $1, bytes = bytes + $2 WHERE id = $3 AND claimed_at = 0
 		RETURNING conversation, room, owner, holder, space, bytes, ended_at`, now.UnixMilli(), len(p.Content), p.Recording).
-		Scan(&r.Conversation, &r.Room, &r.Owner.ID, &r.Holder, &r.Space, &r.Bytes, &ended)
+		Scan(&r.Conversation, &r.Room, &r.Owner.ID, &r.Holder, &r.Space, &r.Bytes, storage.OptionalTime(&r.Ended))
 	if errors.Is(err, sql.ErrNoRows) {
 		return r, ErrGone
 	}
 	if err != nil {
 		return r, fmt.Errorf("update recording heartbeat: %w", err)
 	}
-	r.Ended = asTime(ended)
 	if len(p.Content) == 0 && !p.Last && p.Number > 0 {
 		return r, nil // heartbeat only
 	}
@@ -134,8 +132,9 @@ func End(ctx context.Context, q storage.Querier, id, cause string, now time.Time
 }
 
 // Ended returns the recordings that have ended or had no heartbeat since silent, except those claimed since claimed.
-func Ended(ctx context.Context, q storage.Querier, silent, claimed time.Time) ([]Recording, error) {
-	return list(ctx, q, `(ended_at > 0 OR heard_at < $1) AND claimed_at < $2`, silent.UnixMilli(), claimed.UnixMilli())
+func Ended(ctx context.Context, from storage.Reader, silent, claimed time.Time) ([]Recording, error) {
+	return list(ctx, from, `(ended_at > 0 OR heard_at < $1) AND claimed_at < $2`,
+		silent.UnixMilli(), claimed.UnixMilli())
 }
 
 // StartedBy returns the recordings that a user has started.
@@ -143,24 +142,17 @@ func StartedBy(ctx context.Context, q storage.Querier, user string) ([]Recording
 	return list(ctx, q, `owner = $1`, user)
 }
 
-func list(ctx context.Context, q storage.Querier, condition string, args ...any) (found []Recording, err error) {
-	err = storage.Each(
-		ctx,
-		q,
+func list(ctx context.Context, from storage.Reader, condition string, args ...any) (found []Recording, err error) {
+	found, err = storage.All(ctx, from,
 		`SELECT id, conversation, room, owner, name, guest, holder, space, bytes, began_at, heard_at, ended_at, cause, transcript
-		FROM recordings WHERE `+condition+` ORDER BY began_at`,
-		args,
-		func(scan func(...any) error) error {
-			var r Recording
-			var guest, began, heard, ended, transcript int64
-			err := scan(&r.ID, &r.Conversation, &r.Room, &r.Owner.ID, &r.Owner.Name, &guest, &r.Holder, &r.Space,
-				&r.Bytes, &began, &heard, &ended, &r.Cause, &transcript)
-			r.Transcript = transcript != 0
-			r.Owner.Guest, r.Began, r.Heartbeat, r.Ended = guest != 0, asTime(began), asTime(heard), asTime(ended)
-			found = append(found, r)
-			return err
-		},
-	)
+		FROM recordings WHERE `+condition+` ORDER BY began_at`, args,
+		func(r *Recording) []any {
+			return []any{
+				&r.ID, &r.Conversation, &r.Room, &r.Owner.ID, &r.Owner.Name, &r.Owner.Guest, &r.Holder, &r.Space,
+				&r.Bytes, storage.OptionalTime(&r.Began), storage.OptionalTime(&r.Heartbeat),
+				storage.OptionalTime(&r.Ended), &r.Cause, &r.Transcript,
+			}
+		})
 	if err != nil {
 		return nil, fmt.Errorf("list recordings: %w", err)
 	}
@@ -193,18 +185,7 @@ func Exclude(ctx context.Context, q storage.Querier, user string) error {
 
 // Excluded returns the users whose tracks are left out of a recording.
 func Excluded(ctx context.Context, q storage.Querier, id string) (users []string, err error) {
-	err = storage.Each(
-		ctx,
-		q,
-		`SELECT speaker FROM recording_exclusions WHERE recording = $1`,
-		[]any{id},
-		func(scan func(...any) error) error {
-			var user string
-			err := scan(&user)
-			users = append(users, user)
-			return err
-		},
-	)
+	users, err = storage.Column[string](ctx, q, `SELECT speaker FROM recording_exclusions WHERE recording = $1`, id)
 	if err != nil {
 		return nil, fmt.Errorf("read the users excluded from a recording: %w", err)
 	}
@@ -223,13 +204,13 @@ func Writing(ctx context.Context, q storage.Querier, id string) (writing bool, e
 
 // Claim claims a recording for finalization. It reports false if another claim is no older than since.
 func Claim(ctx context.Context, q storage.Querier, id string, now, since time.Time) (bool, error) {
-	result, err := q.ExecContext(ctx, `UPDATE recordings SET claimed_at = $1 WHERE id = $2 AND claimed_at < $3`,
-		now.UnixMilli(), id, since.UnixMilli())
+	n, err := storage.Affected(q.ExecContext(ctx,
+		`UPDATE recordings SET claimed_at = $1 WHERE id = $2 AND claimed_at < $3`,
+		now.UnixMilli(), id, since.UnixMilli()))
 	if err != nil {
 		return false, fmt.Errorf("claim a recording: %w", err)
 	}
-	n, err := result.RowsAffected()
-	return n == 1, err
+	return n == 1, nil
 }
 
 // Unclaim allows a failed finalization to be retried. The recording still accepts no chunks.
@@ -241,11 +222,11 @@ func Unclaim(ctx context.Context, q storage.Querier, id string) error {
 }
 
 // Chunks returns up to limit chunks that follow after, in time order. The zero Chunk starts at the beginning.
-func Chunks(ctx context.Context, q storage.Querier, id string, after Chunk, limit int) (found []Chunk, err error) {
+func Chunks(ctx context.Context, from storage.Reader, id string, after Chunk, limit int) (found []Chunk, err error) {
 	if after.Writer == "" {
 		after.At = -time.Millisecond
 	}
-	err = storage.Each(ctx, q, `SELECT at, writer, number, content FROM recording_pieces
+	err = storage.Each(ctx, from, `SELECT at, writer, number, content FROM recording_pieces
 		WHERE recording = $1 AND (at, writer, number) > ($2, $3, $4) ORDER BY at, writer, number LIMIT $5`,
 		[]any{id, after.At.Milliseconds(), after.Writer, after.Number, limit}, func(scan func(...any) error) error {
 			p := Chunk{Recording: id}
@@ -282,11 +263,4 @@ func Remove(ctx context.Context, q storage.Querier, id string) error {
 		return fmt.Errorf("delete recording: %w", err)
 	}
 	return nil
-}
-
-func asTime(ms int64) time.Time {
-	if ms == 0 {
-		return time.Time{}
-	}
-	return time.UnixMilli(ms)
 }

@@ -139,62 +139,40 @@ func Hash(secret string) []byte {
 }
 
 // columns are the columns that scan reads from accounts a and people p.
-const columns = `a.person, p.id, a.login, a.name, a.password, a.role, a.state, a.about, a.hue, a.picture,
+const columns = `a.person, p.id, a.login, a.name, a.password, a.role, a.state, a.about, a.hue, COALESCE(a.picture, ''),
 	a.created_at, a.seen_at, a.maker, a.revoked_at, a.restricted_by, a.invite, a.invite_created_at`
 
 const tables = ` FROM accounts a JOIN people p ON p.key = a.person `
 
-// scan reads columns, and any further columns into more.
-func scan(row interface{ Scan(into ...any) error }, more ...any) (Account, error) {
-	var a Account
-	var hue, seen sql.NullInt64
-	var picture sql.NullString
-	var created int64
-	err := row.Scan(append([]any{
-		&a.key, &a.User, &a.Login, &a.Name, &a.Password, &a.Role, &a.State, &a.About, &hue, &picture, &created, &seen,
-		&a.Creator, &a.RevokedAt, &a.RestrictedBy, &a.Invite.ID, &a.Invite.CreatedAt,
-	}, more...)...)
-	if errors.Is(err, sql.ErrNoRows) {
-		return Account{}, ErrNotFound
-	}
-	if hue.Valid {
-		h := int(hue.Int64)
-		a.Hue = &h
-	}
-	a.Avatar, a.CreatedAt = picture.String, time.UnixMilli(created)
-	if seen.Valid {
-		a.SeenAt = time.UnixMilli(seen.Int64)
+// fields returns the scan destinations of columns, followed by more.
+func (a *Account) fields(more ...any) []any {
+	return append([]any{
+		&a.key, &a.User, &a.Login, &a.Name, &a.Password, &a.Role, &a.State, &a.About, &a.Hue, &a.Avatar,
+		storage.Time(&a.CreatedAt), storage.Time(&a.SeenAt), &a.Creator, &a.RevokedAt, &a.RestrictedBy, &a.Invite.ID,
+		&a.Invite.CreatedAt,
+	}, more...)
+}
+
+// scan reads an account, and any further columns into more.
+func scan(row *sql.Row, more ...any) (a Account, err error) {
+	if err = row.Scan(a.fields(more...)...); errors.Is(err, sql.ErrNoRows) {
+		return a, ErrNotFound
 	}
 	return a, err
 }
 
-func scanAll(rows *sql.Rows) ([]Account, error) {
-	defer rows.Close() //nolint:errcheck // rows.Err has the error
-	var all []Account
-	for rows.Next() {
-		a, err := scan(rows)
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, a)
-	}
-	return all, rows.Err()
-}
-
 // ByLogin returns the account with the given login.
 func (s *Store) ByLogin(ctx context.Context, login string) (a Account, err error) {
-	err = s.db.Read(ctx, func(q storage.Querier) error {
-		a, err = scan(q.QueryRowContext(ctx, `SELECT `+columns+tables+`WHERE a.login_key = $1`, LoginKey(login)))
-		return err
+	a, err = storage.ReadValue(ctx, s.db, func(q storage.Querier) (Account, error) {
+		return scan(q.QueryRowContext(ctx, `SELECT `+columns+tables+`WHERE a.login_key = $1`, LoginKey(login)))
 	})
 	return a, wrap("find account by login", err)
 }
 
 // ByUser returns the account with the given user ID.
 func (s *Store) ByUser(ctx context.Context, user string) (a Account, err error) {
-	err = s.db.Read(ctx, func(q storage.Querier) error {
-		a, err = byUser(ctx, q, user)
-		return err
+	a, err = storage.ReadValue(ctx, s.db, func(q storage.Querier) (Account, error) {
+		return byUser(ctx, q, user)
 	})
 	return a, wrap("find account", err)
 }
@@ -390,9 +368,8 @@ func (s *Store) lockUser(ctx context.Context, q storage.Querier, user string, ot
 
 // checkOtherOwner returns ErrLastOwner unless another active owner exists.
 func (s *Store) checkOtherOwner(ctx context.Context, q storage.Querier, except int64) error {
-	var others int
-	err := q.QueryRowContext(ctx, `SELECT count(*) FROM accounts WHERE role = $1 AND state = $2 AND person <> $3`,
-		Owner, Active, except).Scan(&others)
+	others, err := storage.One[int](ctx, q,
+		`SELECT count(*) FROM accounts WHERE role = $1 AND state = $2 AND person <> $3`, Owner, Active, except)
 	if err == nil && others == 0 {
 		return ErrLastOwner
 	}

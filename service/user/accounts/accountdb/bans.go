@@ -25,10 +25,7 @@ type Ban struct {
 // AddBan stores or replaces a ban, and deletes expired ones. Before it shortens a ban, it passes that one's rank to
 // mayLift, and fails with its error.
 func (s *Store) AddBan(ctx context.Context, b Ban, mayLift func(policy.Rank) error) error {
-	var expires int64
-	if !b.Expires.IsZero() {
-		expires = b.Expires.UnixMilli()
-	}
+	expires := storage.OptionalMillis(b.Expires)
 	return wrap("ban user", s.db.Write(ctx, func(q storage.Querier) error {
 		rank := b.DecidedBy
 		earlier, until, err := s.lockBan(ctx, q, b.User)
@@ -101,19 +98,11 @@ func (s *Store) BansOf(ctx context.Context, user string, now time.Time) ([]Ban, 
 }
 
 func (s *Store) bans(ctx context.Context, condition, user string, limit int, now time.Time) (found []Ban, err error) {
-	err = s.db.Read(ctx, func(q storage.Querier) error {
-		return storage.Each(ctx, q, `SELECT id, reason, created_at, expires_at, decided_by FROM user_bans
-			WHERE `+condition+` AND (expires_at = 0 OR expires_at > $2) ORDER BY id LIMIT $3`, []any{user, now.UnixMilli(), limit},
-			func(scan func(...any) error) error {
-				var b Ban
-				var created, expires int64
-				err := scan(&b.User, &b.Reason, &created, &expires, &b.DecidedBy)
-				if b.CreatedAt = time.UnixMilli(created); expires != 0 {
-					b.Expires = time.UnixMilli(expires)
-				}
-				found = append(found, b)
-				return err
-			})
-	})
+	found, err = storage.All(ctx, s.db, `SELECT id, reason, created_at, expires_at, decided_by FROM user_bans
+		WHERE `+condition+` AND (expires_at = 0 OR expires_at > $2) ORDER BY id LIMIT $3`,
+		[]any{user, now.UnixMilli(), limit},
+		func(b *Ban) []any {
+			return []any{&b.User, &b.Reason, storage.Time(&b.CreatedAt), storage.OptionalTime(&b.Expires), &b.DecidedBy}
+		})
 	return found, wrap("list bans", err)
 }

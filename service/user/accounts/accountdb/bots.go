@@ -30,8 +30,7 @@ func (s *Store) checkBotLimit(ctx context.Context, q storage.Querier) error {
 	if err := s.db.Serialize(ctx, q, "bots"); err != nil {
 		return err
 	}
-	var count int
-	err := q.QueryRowContext(ctx, `SELECT count(*) FROM accounts WHERE maker <> ''`).Scan(&count)
+	count, err := storage.One[int](ctx, q, `SELECT count(*) FROM accounts WHERE maker <> ''`)
 	if err == nil && count >= maxBots {
 		return &LimitError{"bot", maxBots, "server"}
 	}
@@ -40,30 +39,12 @@ func (s *Store) checkBotLimit(ctx context.Context, q storage.Querier) error {
 
 // Bots returns all bots, ordered by name.
 func (s *Store) Bots(ctx context.Context, now time.Time) (all []Bot, err error) {
-	err = s.db.Read(ctx, func(q storage.Querier) error {
-		all = nil
-		return storage.Each(
-			ctx,
-			q,
-			`SELECT `+columns+`, EXISTS (SELECT 1 FROM devices d WHERE d.person = a.person AND d.used_at > $1)`+
-				tables+`WHERE a.maker <> '' ORDER BY a.name_key, a.person`,
-			[]any{now.Add(-deviceIdleTTL).UnixMilli()},
-			func(scanRow func(...any) error) error {
-				var b Bot
-				a, err := scan(row(scanRow), &b.HasToken)
-				b.Account = a
-				all = append(all, b)
-				return err
-			},
-		)
-	})
+	all, err = storage.All(ctx, s.db,
+		`SELECT `+columns+`, EXISTS (SELECT 1 FROM devices d WHERE d.person = a.person AND d.used_at > $1)`+
+			tables+`WHERE a.maker <> '' ORDER BY a.name_key, a.person`, []any{now.Add(-deviceIdleTTL).UnixMilli()},
+		func(b *Bot) []any { return b.fields(&b.HasToken) })
 	return all, wrap("list bots", err)
 }
-
-// row adapts a scan function to the interface that scan takes.
-type row func(into ...any) error
-
-func (r row) Scan(into ...any) error { return r(into...) }
 
 // SetToken replaces a bot's token, or revokes it if token is nil. It returns ErrNotFound if the user is not a bot.
 // A bot whose creator is disabled passes to by.

@@ -78,17 +78,10 @@ func updateLastSeen(ctx context.Context, q storage.Querier, key int64, now time.
 // Device returns a signed-in device and its account.
 func (s *Store) Device(ctx context.Context, id string, now time.Time) (a Account, d Device, err error) {
 	err = s.db.Read(ctx, func(q storage.Querier) error {
-		var created, used int64
-		a, err = scan(
-			q.QueryRowContext(ctx, `SELECT `+columns+`, d.id, d.secret, d.label, d.created_at, d.used_at`+tables+`
-			JOIN devices d ON d.person = a.person WHERE d.id = $1 AND d.used_at > $2`, id, now.Add(-deviceIdleTTL).UnixMilli()),
-			&d.ID,
-			&d.Secret,
-			&d.Label,
-			&created,
-			&used,
-		)
-		d.CreatedAt, d.UsedAt = time.UnixMilli(created), time.UnixMilli(used)
+		row := q.QueryRowContext(ctx, `SELECT `+columns+`, d.id, d.secret, d.label, d.created_at, d.used_at`+tables+`
+			JOIN devices d ON d.person = a.person WHERE d.id = $1 AND d.used_at > $2`,
+			id, now.Add(-deviceIdleTTL).UnixMilli())
+		a, err = scan(row, &d.ID, &d.Secret, &d.Label, storage.Time(&d.CreatedAt), storage.Time(&d.UsedAt))
 		return err
 	})
 	return a, d, wrap("find device", err)
@@ -97,9 +90,8 @@ func (s *Store) Device(ctx context.Context, id string, now time.Time) (a Account
 // TouchDevice updates a device's last-used time.
 func (s *Store) TouchDevice(ctx context.Context, id string, now time.Time) error {
 	return wrap("update device last-used time", s.db.Write(ctx, func(q storage.Querier) error {
-		var key int64
-		err := q.QueryRowContext(ctx, `UPDATE devices SET used_at = $1 WHERE id = $2 RETURNING person`, now.UnixMilli(), id).
-			Scan(&key)
+		key, err := storage.One[int64](ctx, q, `UPDATE devices SET used_at = $1 WHERE id = $2 RETURNING person`,
+			now.UnixMilli(), id)
 		if err != nil {
 			return err
 		}
@@ -109,29 +101,19 @@ func (s *Store) TouchDevice(ctx context.Context, id string, now time.Time) error
 
 // Devices returns an account's devices, most recently used first.
 func (s *Store) Devices(ctx context.Context, user string, now time.Time) (all []Device, err error) {
-	err = s.db.Read(ctx, func(q storage.Querier) error {
-		all = nil
-		return storage.Each(ctx, q, `
-			SELECT d.id, d.label, d.created_at, d.used_at FROM devices d JOIN people p ON p.key = d.person
-			WHERE p.id = $1 AND d.used_at > $2 ORDER BY d.used_at DESC, d.id`, []any{user, now.Add(-deviceIdleTTL).UnixMilli()},
-			func(scan func(...any) error) error {
-				var d Device
-				var created, used int64
-				err := scan(&d.ID, &d.Label, &created, &used)
-				d.CreatedAt, d.UsedAt = time.UnixMilli(created), time.UnixMilli(used)
-				all = append(all, d)
-				return err
-			})
-	})
+	all, err = storage.All(ctx, s.db, `
+		SELECT d.id, d.label, d.created_at, d.used_at FROM devices d JOIN people p ON p.key = d.person
+		WHERE p.id = $1 AND d.used_at > $2 ORDER BY d.used_at DESC, d.id`,
+		[]any{user, now.Add(-deviceIdleTTL).UnixMilli()},
+		func(d *Device) []any {
+			return []any{&d.ID, &d.Label, storage.Time(&d.CreatedAt), storage.Time(&d.UsedAt)}
+		})
 	return all, wrap("list devices", err)
 }
 
 // RemoveDevice signs out a device. It is idempotent.
 func (s *Store) RemoveDevice(ctx context.Context, user, id string) error {
-	return wrap("remove device", s.db.Write(ctx, func(q storage.Querier) error {
-		_, err := q.ExecContext(ctx, `DELETE FROM devices WHERE `+ofUser+` AND id = $2`, user, id)
-		return err
-	}))
+	return wrap("remove device", s.db.Exec(ctx, `DELETE FROM devices WHERE `+ofUser+` AND id = $2`, user, id))
 }
 
 // ofUser is the SQL condition for the devices of the user $1.

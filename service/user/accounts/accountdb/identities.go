@@ -30,12 +30,12 @@ type Identity struct {
 
 const identityColumns = `i.id, i.issuer, i.subject, i.label, i.name, i.picture, i.picture_id, i.created_at, i.used_at`
 
-// read scans identityColumns into i.
-func (i *Identity) read(scan func(into ...any) error) error {
-	var created, used int64
-	err := scan(&i.ID, &i.Issuer, &i.Subject, &i.Label, &i.Name, &i.Picture, &i.PictureID, &created, &used)
-	i.CreatedAt, i.UsedAt = time.UnixMilli(created), time.UnixMilli(used)
-	return err
+// fields returns the scan destinations of identityColumns.
+func (i *Identity) fields() []any {
+	return []any{
+		&i.ID, &i.Issuer, &i.Subject, &i.Label, &i.Name, &i.Picture, &i.PictureID, storage.Time(&i.CreatedAt),
+		storage.Time(&i.UsedAt),
+	}
 }
 
 // ByIdentity returns the account linked to an OIDC subject, or ErrNotFound.
@@ -43,10 +43,8 @@ func (s *Store) ByIdentity(ctx context.Context, of OIDCSubject) (a Account, i Id
 	err = s.db.Read(ctx, func(q storage.Querier) error {
 		row := q.QueryRowContext(ctx, `SELECT `+columns+`, `+identityColumns+tables+`
 			JOIN identities i ON i.person = a.person WHERE i.issuer = $1 AND i.subject = $2`, of.Issuer, of.Subject)
-		return i.read(func(into ...any) error {
-			a, err = scan(row, into...)
-			return err
-		})
+		a, err = scan(row, i.fields()...)
+		return err
 	})
 	i.Session = of.Session
 	return a, i, wrap("find identity", err)
@@ -54,16 +52,8 @@ func (s *Store) ByIdentity(ctx context.Context, of OIDCSubject) (a Account, i Id
 
 // Identities returns an account's identities, oldest first.
 func (s *Store) Identities(ctx context.Context, user string) (all []Identity, err error) {
-	err = s.db.Read(ctx, func(q storage.Querier) error {
-		all = nil
-		return storage.Each(ctx, q, `SELECT `+identityColumns+` FROM identities i JOIN people p ON p.key = i.person
-			WHERE p.id = $1 ORDER BY i.created_at, i.id`, []any{user}, func(scan func(...any) error) error {
-			var i Identity
-			err := i.read(scan)
-			all = append(all, i)
-			return err
-		})
-	})
+	all, err = storage.All(ctx, s.db, `SELECT `+identityColumns+` FROM identities i JOIN people p ON p.key = i.person
+		WHERE p.id = $1 ORDER BY i.created_at, i.id`, []any{user}, (*Identity).fields)
 	return all, wrap("list identities", err)
 }
 
@@ -100,12 +90,9 @@ func insertIdentity(ctx context.Context, q storage.Querier, person int64, i Iden
 
 // TouchIdentity stores the claims and time of a sign-in.
 func (s *Store) TouchIdentity(ctx context.Context, i Identity) error {
-	return wrap("update identity", s.db.Write(ctx, func(q storage.Querier) error {
-		_, err := q.ExecContext(ctx,
-			`UPDATE identities SET label = $1, name = $2, picture = $3, picture_id = $4, used_at = $5 WHERE id = $6`,
-			i.Label, i.Name, i.Picture, i.PictureID, i.UsedAt.UnixMilli(), i.ID)
-		return err
-	}))
+	return wrap("update identity", s.db.Exec(ctx,
+		`UPDATE identities SET label = $1, name = $2, picture = $3, picture_id = $4, used_at = $5 WHERE id = $6`,
+		i.Label, i.Name, i.Picture, i.PictureID, i.UsedAt.UnixMilli(), i.ID))
 }
 
 // RemoveIdentity unlinks an identity. It is idempotent, and returns ErrLastSignInMethod if the account would be locked
@@ -126,9 +113,8 @@ func (s *Store) RemoveIdentity(ctx context.Context, user, id string) error {
 
 // checkOtherSignInMethod returns ErrLastSignInMethod if the given identity or passkey is the account's only credential.
 func checkOtherSignInMethod(ctx context.Context, q storage.Querier, a Account, except string) error {
-	var others int
-	err := q.QueryRowContext(ctx, `SELECT (SELECT count(*) FROM identities WHERE person = $1 AND id <> $2) +
-		(SELECT count(*) FROM passkeys WHERE person = $1 AND id <> $2)`, a.key, except).Scan(&others)
+	others, err := storage.One[int](ctx, q, `SELECT (SELECT count(*) FROM identities WHERE person = $1 AND id <> $2) +
+		(SELECT count(*) FROM passkeys WHERE person = $1 AND id <> $2)`, a.key, except)
 	if err == nil && others == 0 && a.Password == "" {
 		return ErrLastSignInMethod
 	}
@@ -148,17 +134,10 @@ func (s *Store) RemoveDevicesOf(ctx context.Context, of OIDCSubject) (ended []Si
 	case of.Session != "":
 		where, arguments = where+` AND (d.sid = $3 OR d.sid = '')`, append(arguments, of.Session)
 	}
-	err = s.db.Write(ctx, func(q storage.Querier) error {
-		ended = nil
-		err := storage.Each(ctx, q,
+	err = s.db.Write(ctx, func(q storage.Querier) (err error) {
+		ended, err = storage.All(ctx, q,
 			`SELECT p.id, d.id FROM devices d JOIN people p ON p.key = d.person WHERE d.issuer <> '' AND `+where,
-			arguments,
-			func(scan func(...any) error) error {
-				var e SignedOut
-				err := scan(&e.User, &e.Device)
-				ended = append(ended, e)
-				return err
-			})
+			arguments, func(e *SignedOut) []any { return []any{&e.User, &e.Device} })
 		for _, e := range ended {
 			if err == nil {
 				_, err = q.ExecContext(ctx, `DELETE FROM devices WHERE id = $1`, e.Device)

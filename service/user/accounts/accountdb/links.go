@@ -47,40 +47,26 @@ type Link struct {
 	Secret    string // only if it is stored in plain text, to be shown again
 }
 
-const linkColumns = `l.id, l.kind, l.rooms, l.uses, l.expires_at, l.created_at, p.id, a.login, l.issuer,
-	coalesce(l.printed, '')
+const linkColumns = `l.id, l.kind, l.rooms, l.uses, l.expires_at, l.created_at, coalesce(p.id, ''),
+	coalesce(a.login, ''), l.issuer, coalesce(l.printed, '')
 	FROM links l LEFT JOIN accounts a ON a.person = l.person LEFT JOIN people p ON p.key = l.person `
 
 // isValid is the SQL condition for a link that is usable at time $1.
 const isValid = `(uses IS NULL OR uses > 0) AND (expires_at IS NULL OR expires_at > $1)`
 
-func scanLink(row interface{ Scan(into ...any) error }) (Link, error) {
-	var l Link
-	var rooms, issuer string
-	var uses, expires sql.NullInt64
-	var created int64
-	var user, login sql.NullString
-	err := row.Scan(&l.ID, &l.Kind, &rooms, &uses, &expires, &created, &user, &login, &issuer, &l.Secret)
-	if errors.Is(err, sql.ErrNoRows) {
+// fields returns the scan destinations of linkColumns.
+func (l *Link) fields() []any {
+	return []any{
+		&l.ID, &l.Kind, storage.JSON(&l.Rooms), &l.Uses, storage.Time(&l.Expires), storage.Time(&l.CreatedAt), &l.User,
+		&l.Login, storage.OptionalJSON(&l.Issuer), &l.Secret,
+	}
+}
+
+func scanLink(row *sql.Row) (l Link, err error) {
+	if err = row.Scan(l.fields()...); errors.Is(err, sql.ErrNoRows) {
 		return l, ErrNotFound
 	}
-	if err != nil {
-		return l, err
-	}
-	if uses.Valid {
-		n := int(uses.Int64)
-		l.Uses = &n
-	}
-	if expires.Valid {
-		l.Expires = time.UnixMilli(expires.Int64)
-	}
-	l.CreatedAt, l.User, l.Login = time.UnixMilli(created), user.String, login.String
-	if issuer != "" {
-		if err := json.Unmarshal([]byte(issuer), &l.Issuer); err != nil {
-			return l, err
-		}
-	}
-	return l, json.Unmarshal([]byte(rooms), &l.Rooms)
+	return l, err
 }
 
 // AddLink stores a link under the hash of its secret, replacing any reset link for the same account. It fails with
@@ -146,32 +132,14 @@ func insertLink(ctx context.Context, q storage.Querier, l Link, person *int64, s
 
 // Links returns the valid links, newest first.
 func (s *Store) Links(ctx context.Context, now time.Time) (all []Link, err error) {
-	err = s.db.Read(ctx, func(q storage.Querier) error {
-		all = nil
-		rows, err := q.QueryContext(ctx, `SELECT `+linkColumns+`WHERE `+isValid+` ORDER BY l.created_at DESC, l.id`,
-			now.UnixMilli())
-		if err != nil {
-			return err
-		}
-		defer rows.Close() //nolint:errcheck // rows.Err has the error
-		for rows.Next() {
-			l, err := scanLink(rows)
-			if err != nil {
-				return err
-			}
-			all = append(all, l)
-		}
-		return rows.Err()
-	})
+	all, err = storage.All(ctx, s.db, `SELECT `+linkColumns+`WHERE `+isValid+` ORDER BY l.created_at DESC, l.id`,
+		[]any{now.UnixMilli()}, (*Link).fields)
 	return all, wrap("list links", err)
 }
 
 // RemoveLink revokes a link. It is idempotent.
 func (s *Store) RemoveLink(ctx context.Context, id string) error {
-	return wrap("remove link", s.db.Write(ctx, func(q storage.Querier) error {
-		_, err := q.ExecContext(ctx, `DELETE FROM links WHERE id = $1`, id)
-		return err
-	}))
+	return wrap("remove link", s.db.Exec(ctx, `DELETE FROM links WHERE id = $1`, id))
 }
 
 // RemoveRoomFromLink keeps a link from adding accounts to a room. It is idempotent.
@@ -194,9 +162,8 @@ func (s *Store) RemoveRoomFromLink(ctx context.Context, id, room string) error {
 
 // Link returns the valid link with the given secret, or ErrNotFound.
 func (s *Store) Link(ctx context.Context, secret string, now time.Time) (l Link, err error) {
-	err = s.db.Read(ctx, func(q storage.Querier) error {
-		l, err = findLink(ctx, q, secret, now)
-		return err
+	l, err = storage.ReadValue(ctx, s.db, func(q storage.Querier) (Link, error) {
+		return findLink(ctx, q, secret, now)
 	})
 	return l, wrap("find link", err)
 }
@@ -219,13 +186,13 @@ func useLink(ctx context.Context, q storage.Querier, secret string, now time.Tim
 		return l, err
 	}
 	// Recheck validity: another node may be redeeming the link concurrently.
-	done, err := q.ExecContext(ctx, `UPDATE links SET uses = uses - 1 WHERE `+isValid+` AND id = $2`, now.UnixMilli(),
-		l.ID)
+	n, err := storage.Affected(q.ExecContext(ctx, `UPDATE links SET uses = uses - 1 WHERE `+isValid+` AND id = $2`,
+		now.UnixMilli(), l.ID))
 	if err != nil {
 		return l, err
 	}
-	if n, err := done.RowsAffected(); err != nil || n == 0 {
-		return l, errors.Join(err, ErrNotFound)
+	if n == 0 {
+		return l, ErrNotFound
 	}
 	_, err = q.ExecContext(ctx, `DELETE FROM links WHERE id = $1 AND uses = 0`, l.ID)
 	return l, err
@@ -286,8 +253,5 @@ func (s *Store) FirstOwner(ctx context.Context, newSecret string, now time.Time)
 
 // RemoveOwnerLink revokes the link of [Store.FirstOwner], if there is one.
 func (s *Store) RemoveOwnerLink(ctx context.Context) error {
-	return wrap("revoke first-owner link", s.db.Write(ctx, func(q storage.Querier) error {
-		_, err := q.ExecContext(ctx, `DELETE FROM links WHERE kind = $1`, OwnerLink)
-		return err
-	}))
+	return wrap("revoke first-owner link", s.db.Exec(ctx, `DELETE FROM links WHERE kind = $1`, OwnerLink))
 }

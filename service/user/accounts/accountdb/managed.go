@@ -59,14 +59,11 @@ func (s *Store) Management(ctx context.Context, issuer, user string) (m Manageme
 // Recover gives a managed account a session without a refresh token, so that it is usable until due.
 // It does nothing for other accounts.
 func (s *Store) Recover(ctx context.Context, issuer, user string, now, due time.Time) error {
-	return wrap("unlock a managed account", s.db.Write(ctx, func(q storage.Querier) error {
-		_, err := q.ExecContext(ctx, `
-			WITH own AS (SELECT i.id`+tables+`JOIN identities i ON i.person = a.person WHERE `+atIssuer+` AND p.id = $2 AND `+isManaged+`)
-			INSERT INTO provider_sessions (identity, sid, signed_in_at, confirmed_at, due_at)
-			SELECT id, CAST($3 AS TEXT), CAST($4 AS BIGINT), CAST($4 AS BIGINT), CAST($5 AS BIGINT) FROM own WHERE true
-			ON CONFLICT (identity, sid) DO UPDATE SET
-			signed_in_at = excluded.signed_in_at, confirmed_at = excluded.confirmed_at, due_at = excluded.due_at, lease = ''`,
-			issuerKey(issuer), user, recoverySession, now.UnixMilli(), due.UnixMilli())
-		return err
-	}))
+	return wrap("unlock a managed account", s.db.Exec(ctx, `
+		WITH own AS (SELECT i.id`+tables+`JOIN identities i ON i.person = a.person WHERE `+atIssuer+` AND p.id = $2 AND `+isManaged+`)
+		INSERT INTO provider_sessions (identity, sid, signed_in_at, confirmed_at, due_at)
+		SELECT id, CAST($3 AS TEXT), CAST($4 AS BIGINT), CAST($4 AS BIGINT), CAST($5 AS BIGINT) FROM own WHERE true
+		ON CONFLICT (identity, sid) DO UPDATE SET
+		signed_in_at = excluded.signed_in_at, confirmed_at = excluded.confirmed_at, due_at = excluded.due_at, lease = ''`,
+		issuerKey(issuer), user, recoverySession, now.UnixMilli(), due.UnixMilli()))
 }

@@ -20,15 +20,11 @@ func (s *Store) Named(ctx context.Context, names []string) (found []Account, err
 		keys[i] = searchKey(name)
 	}
 	err = s.db.Read(ctx, func(q storage.Querier) error {
-		found = nil
 		for part := range slices.Chunk(keys, namesPerQuery) {
 			list, args := storage.List(part)
-			rows, err := q.QueryContext(ctx, `SELECT `+columns+tables+`WHERE a.state = '`+string(Active)+`'
-				AND (a.name_key IN `+list+` OR a.login_key IN `+list+`) ORDER BY a.created_at LIMIT `+maxNamed, args...)
-			if err != nil {
-				return err
-			}
-			some, err := scanAll(rows)
+			some, err := storage.All(ctx, q, `SELECT `+columns+tables+`WHERE a.state = '`+string(Active)+`'
+				AND (a.name_key IN `+list+` OR a.login_key IN `+list+`) ORDER BY a.created_at LIMIT `+maxNamed, args,
+				func(a *Account) []any { return a.fields() })
 			if err != nil {
 				return err
 			}

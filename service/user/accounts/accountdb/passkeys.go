@@ -2,7 +2,6 @@ package accountdb
 
 import (
 	"context"
-	"database/sql"
 	"time"
 
 	"hubbub/internal/storage"
@@ -46,33 +45,19 @@ func (s *Store) AddPasskey(ctx context.Context, user string, p Passkey) error {
 
 // Passkeys returns an account's passkeys, oldest first.
 func (s *Store) Passkeys(ctx context.Context, user string) (all []Passkey, err error) {
-	err = s.db.Read(ctx, func(q storage.Querier) error {
-		all = nil
-		return storage.Each(ctx, q, `
-			SELECT k.id, k.label, k.credential, k.created_at, k.used_at FROM passkeys k JOIN people p ON p.key = k.person
-			WHERE p.id = $1 ORDER BY k.created_at, k.id`, []any{user}, func(scan func(...any) error) error {
-			var k Passkey
-			var created int64
-			var used sql.NullInt64
-			err := scan(&k.ID, &k.Label, &k.Credential, &created, &used)
-			k.CreatedAt = time.UnixMilli(created)
-			if used.Valid {
-				k.UsedAt = time.UnixMilli(used.Int64)
-			}
-			all = append(all, k)
-			return err
+	all, err = storage.All(ctx, s.db, `
+		SELECT k.id, k.label, k.credential, k.created_at, k.used_at FROM passkeys k JOIN people p ON p.key = k.person
+		WHERE p.id = $1 ORDER BY k.created_at, k.id`, []any{user},
+		func(k *Passkey) []any {
+			return []any{&k.ID, &k.Label, &k.Credential, storage.Time(&k.CreatedAt), storage.Time(&k.UsedAt)}
 		})
-	})
 	return all, wrap("list passkeys", err)
 }
 
 // TouchPasskey stores a passkey's last-used time and updated credential.
 func (s *Store) TouchPasskey(ctx context.Context, id string, credential []byte, now time.Time) error {
-	return wrap("update passkey", s.db.Write(ctx, func(q storage.Querier) error {
-		_, err := q.ExecContext(ctx, `UPDATE passkeys SET credential = $1, used_at = $2 WHERE id = $3`,
-			string(credential), now.UnixMilli(), id)
-		return err
-	}))
+	return wrap("update passkey", s.db.Exec(ctx, `UPDATE passkeys SET credential = $1, used_at = $2 WHERE id = $3`,
+		string(credential), now.UnixMilli(), id))
 }
 
 // RemovePasskey deletes a passkey. It is idempotent, and returns ErrLastSignInMethod if the account would be locked

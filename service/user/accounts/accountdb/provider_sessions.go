@@ -112,22 +112,11 @@ func (s *Store) ReconcileSessions(
 func (s *Store) DueSessions(
 	ctx context.Context, issuer string, now time.Time, limit int,
 ) (due []SessionKey, err error) {
-	err = s.db.Read(ctx, func(q storage.Querier) error {
-		due = nil
-		return storage.Each(
-			ctx,
-			q,
-			`SELECT s.identity, s.sid FROM provider_sessions s JOIN identities i ON i.id = s.identity
-			WHERE `+atIssuer+` AND s.due_at <= $2 ORDER BY s.failed_at > 0, s.due_at LIMIT $3`,
-			[]any{issuerKey(issuer), now.UnixMilli(), limit},
-			func(scan func(...any) error) error {
-				var k SessionKey
-				err := scan(&k.Identity, &k.SID)
-				due = append(due, k)
-				return err
-			},
-		)
-	})
+	due, err = storage.All(ctx, s.db,
+		`SELECT s.identity, s.sid FROM provider_sessions s JOIN identities i ON i.id = s.identity
+		WHERE `+atIssuer+` AND s.due_at <= $2 ORDER BY s.failed_at > 0, s.due_at LIMIT $3`,
+		[]any{issuerKey(issuer), now.UnixMilli(), limit},
+		func(k *SessionKey) []any { return []any{&k.Identity, &k.SID} })
 	return due, wrap("find due provider sessions", err)
 }
 
@@ -149,19 +138,14 @@ func (s *Store) LeaseSession(
 ) (l Lease, err error) {
 	err = s.db.Write(ctx, func(q storage.Querier) error {
 		l = Lease{ID: id, Session: Session{SessionKey: k, DueAt: until}}
-		var confirmed, failed int64
 		err := q.QueryRowContext(ctx, `UPDATE provider_sessions SET lease = $1, due_at = $2 WHERE identity = $3 AND sid = $4 AND due_at <= $5
 			RETURNING token, confirmed_at, failed_at, strikes`, id, until.UnixMilli(), k.Identity, k.SID, now.UnixMilli()).
-			Scan(&l.Token, &confirmed, &failed, &l.Strikes)
+			Scan(&l.Token, storage.Time(&l.ConfirmedAt), storage.OptionalTime(&l.FailedAt), &l.Strikes)
 		if errors.Is(err, sql.ErrNoRows) {
 			return ErrNotFound
 		}
 		if err != nil {
 			return err
-		}
-		l.ConfirmedAt = time.UnixMilli(confirmed)
-		if failed != 0 {
-			l.FailedAt = time.UnixMilli(failed)
 		}
 		return q.QueryRowContext(
 			ctx,
@@ -170,9 +154,7 @@ func (s *Store) LeaseSession(
 				OR EXISTS (SELECT 1 FROM devices d WHERE d.person = a.person AND d.issuer = ''))
 			OR EXISTS (SELECT 1 FROM devices d WHERE `+ofSession+` AND d.used_at > $2))`+tables+`
 			JOIN identities i ON i.person = a.person JOIN provider_sessions s ON s.identity = i.id WHERE s.identity = $3 AND s.sid = $4`,
-			issuerKey(
-				issuer,
-			),
+			issuerKey(issuer),
 			now.Add(-deviceIdleTTL).UnixMilli(),
 			k.Identity,
 			k.SID,
@@ -185,36 +167,19 @@ func (s *Store) LeaseSession(
 
 // RotateToken stores l.Token and keeps the lease. It does nothing if the lease is lost.
 func (s *Store) RotateToken(ctx context.Context, l Lease) error {
-	return wrap("store a refresh token", s.db.Write(ctx, func(q storage.Querier) error {
-		_, err := q.ExecContext(ctx,
-			`UPDATE provider_sessions SET token = $1 WHERE identity = $2 AND sid = $3 AND lease = $4`,
-			l.Token, l.Identity, l.SID, l.ID)
-		return err
-	}))
+	return wrap("store a refresh token", s.db.Exec(ctx,
+		`UPDATE provider_sessions SET token = $1 WHERE identity = $2 AND sid = $3 AND lease = $4`,
+		l.Token, l.Identity, l.SID, l.ID))
 }
 
 // ReleaseSession stores the times and strikes of l and ends the lease. It does nothing if the lease
 // is lost.
 func (s *Store) ReleaseSession(ctx context.Context, l Lease) error {
-	var failed int64
-	if !l.FailedAt.IsZero() {
-		failed = l.FailedAt.UnixMilli()
-	}
-	return wrap("release a provider session", s.db.Write(ctx, func(q storage.Querier) error {
-		_, err := q.ExecContext(
-			ctx,
-			`UPDATE provider_sessions SET confirmed_at = $1, due_at = $2, failed_at = $3, strikes = $4, lease = ''
-			WHERE identity = $5 AND sid = $6 AND lease = $7`,
-			l.ConfirmedAt.UnixMilli(),
-			l.DueAt.UnixMilli(),
-			failed,
-			l.Strikes,
-			l.Identity,
-			l.SID,
-			l.ID,
-		)
-		return err
-	}))
+	failed := storage.OptionalMillis(l.FailedAt)
+	return wrap("release a provider session", s.db.Exec(ctx,
+		`UPDATE provider_sessions SET confirmed_at = $1, due_at = $2, failed_at = $3, strikes = $4, lease = ''
+		WHERE identity = $5 AND sid = $6 AND lease = $7`,
+		l.ConfirmedAt.UnixMilli(), l.DueAt.UnixMilli(), failed, l.Strikes, l.Identity, l.SID, l.ID))
 }
 
 // EndReason is why a session ends.
@@ -240,12 +205,9 @@ func (s *Store) EndSession(ctx context.Context, l Lease, reason EndReason) (ende
 		if err != nil {
 			return err
 		}
-		result, err := q.ExecContext(ctx,
-			`DELETE FROM provider_sessions WHERE identity = $1 AND sid = $2 AND lease = $3`, l.Identity, l.SID, l.ID)
-		if err != nil {
-			return err
-		}
-		if deleted, err := result.RowsAffected(); err != nil || deleted == 0 {
+		deleted, err := storage.Affected(q.ExecContext(ctx,
+			`DELETE FROM provider_sessions WHERE identity = $1 AND sid = $2 AND lease = $3`, l.Identity, l.SID, l.ID))
+		if err != nil || deleted == 0 {
 			return err
 		}
 		all := reason == Excluded
@@ -286,20 +248,10 @@ func (s *Store) EndSessionsOf(ctx context.Context, of OIDCSubject) (ended []Sign
 	}
 	err = s.db.Write(ctx, func(q storage.Querier) error {
 		ended = nil
-		var found []Lease
-		err := storage.Each(
-			ctx,
-			q,
+		found, err := storage.All(ctx, q,
 			`SELECT p.id, s.identity, s.sid FROM provider_sessions s JOIN identities i ON i.id = s.identity
-			JOIN people p ON p.key = i.person WHERE i.issuer = $1 AND `+where,
-			arguments,
-			func(scan func(...any) error) error {
-				var l Lease
-				err := scan(&l.User, &l.Identity, &l.SID)
-				found = append(found, l)
-				return err
-			},
-		)
+			JOIN people p ON p.key = i.person WHERE i.issuer = $1 AND `+where, arguments,
+			func(l *Lease) []any { return []any{&l.User, &l.Identity, &l.SID} })
 		if err != nil {
 			return err
 		}
@@ -337,13 +289,10 @@ func signOutIfLocked(ctx context.Context, q storage.Querier, issuer string, a Ac
 func deleteDevices(
 	ctx context.Context, q storage.Querier, a Account, and string, arguments ...any,
 ) (ended []SignedOut, err error) {
-	err = storage.Each(ctx, q, `DELETE FROM devices WHERE person = $1`+and+` RETURNING id`,
+	return storage.All(ctx, q, `DELETE FROM devices WHERE person = $1`+and+` RETURNING id`,
 		append([]any{a.key}, arguments...),
-		func(scan func(...any) error) error {
-			e := SignedOut{User: a.User}
-			err := scan(&e.Device)
-			ended = append(ended, e)
-			return err
+		func(e *SignedOut) []any {
+			e.User = a.User
+			return []any{&e.Device}
 		})
-	return ended, err
 }

@@ -37,22 +37,9 @@ type Query struct {
 // List returns a page of accounts.
 func (s *Store) List(ctx context.Context, filter Query) (found []Account, err error) {
 	query, args := filter.sql()
-	err = s.db.Read(ctx, func(q storage.Querier) error {
-		found = nil
-		return storage.Each(ctx, q, query, args, func(row func(...any) error) error {
-			var inviter string
-			a, err := scan(scanner(row), &inviter)
-			a.Invite.Creator = inviter
-			found = append(found, a)
-			return err
-		})
-	})
+	found, err = storage.All(ctx, s.db, query, args, func(a *Account) []any { return a.fields(&a.Invite.Creator) })
 	return found, wrap("list accounts", err)
 }
-
-type scanner func(...any) error
-
-func (s scanner) Scan(into ...any) error { return s(into...) }
 
 // sql builds the query. A plain listing reads one page; a search or another order reads all matches.
 func (w Query) sql() (query string, args []any) {
@@ -84,14 +71,9 @@ func (s *Store) Profiles(ctx context.Context, users []string) (found []Account, 
 		placeholders, args = storage.List(users)
 		query += ` AND p.id IN ` + placeholders
 	}
-	err = s.db.Read(ctx, func(q storage.Querier) error {
-		found = nil
-		return storage.Each(ctx, q, query, args, func(scan func(...any) error) error {
-			a := Account{State: Active}
-			err := scan(&a.User, &a.Login, &a.Name, &a.Role, &a.About, &a.Hue, &a.Avatar, &a.Creator)
-			found = append(found, a)
-			return err
-		})
+	found, err = storage.All(ctx, s.db, query, args, func(a *Account) []any {
+		a.State = Active
+		return []any{&a.User, &a.Login, &a.Name, &a.Role, &a.About, &a.Hue, &a.Avatar, &a.Creator}
 	})
 	return found, wrap("list profiles", err)
 }
@@ -111,33 +93,23 @@ func (s *Store) People(ctx context.Context, users []string) (found []Person, err
 	for i, user := range users {
 		placeholders[i], arguments[i] = fmt.Sprintf("$%d", i+1), user
 	}
-	err = s.db.Read(ctx, func(q storage.Querier) error {
-		found = nil
-		rows, err := q.QueryContext(ctx, `
+	err = storage.Each(ctx, s.db, `
 			SELECT p.id, p.name, a.name, a.role, a.state, a.about, a.hue, a.picture, a.maker
 			FROM people p LEFT JOIN accounts a ON a.person = p.key
-			WHERE p.id IN (`+strings.Join(placeholders, ", ")+`)`, arguments...)
-		if err != nil {
-			return err
-		}
-		defer rows.Close() //nolint:errcheck // rows.Err has the error
-		for rows.Next() {
-			p, err := scanPerson(rows)
-			if err != nil {
-				return err
-			}
+			WHERE p.id IN (`+strings.Join(placeholders, ", ")+`)`, arguments,
+		func(scan func(...any) error) error {
+			p, err := scanPerson(scan)
 			found = append(found, p)
-		}
-		return rows.Err()
-	})
+			return err
+		})
 	return found, wrap("find people", err)
 }
 
-func scanPerson(rows *sql.Rows) (Person, error) {
+func scanPerson(scan func(...any) error) (Person, error) {
 	var p Person
 	var name, role, state, about, picture, maker sql.NullString
-	var hue sql.NullInt64
-	if err := rows.Scan(&p.ID, &p.Name, &name, &role, &state, &about, &hue, &picture, &maker); err != nil {
+	var hue *int
+	if err := scan(&p.ID, &p.Name, &name, &role, &state, &about, &hue, &picture, &maker); err != nil {
 		return p, err
 	}
 	if State(state.String) != Active {
@@ -150,12 +122,9 @@ func scanPerson(rows *sql.Rows) (Person, error) {
 		Role:    Role(role.String),
 		State:   Active,
 		About:   about.String,
+		Hue:     hue,
 		Avatar:  picture.String,
 		Creator: maker.String,
-	}
-	if hue.Valid {
-		h := int(hue.Int64)
-		p.Account.Hue = &h
 	}
 	return p, nil
 }

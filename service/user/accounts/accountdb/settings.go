@@ -34,16 +34,8 @@ func (s *Store) Settings(ctx context.Context) (values map[Setting]string, err er
 		ServerName, Registration, RoomCreation, Transcription, RetentionDays, LimitNewcomers, PausedAfter, SigningKey,
 		Address, FormerKey,
 	})
-	err = s.db.Read(ctx, func(q storage.Querier) error {
-		values = make(map[Setting]string)
-		return storage.Each(ctx, q, `SELECT name, value FROM settings WHERE name IN `+placeholders, names,
-			func(scan func(...any) error) error {
-				var name, value string
-				err := scan(&name, &value)
-				values[Setting(name)] = value
-				return err
-			})
-	})
+	values, err = storage.Map[Setting, string](ctx, s.db,
+		`SELECT name, value FROM settings WHERE name IN `+placeholders, names...)
 	return values, wrap("read settings", err)
 }
 

@@ -36,38 +36,25 @@ func (a Account) Standing() Standing {
 
 // Standings returns the standing of every account.
 func (s *Store) Standings(ctx context.Context) (all []Standing, err error) {
-	err = s.db.Read(ctx, func(q storage.Querier) error {
-		return storage.Each(ctx, q, `SELECT p.id, a.role, a.state, a.revoked_at, a.maker, a.created_at`+tables, nil,
-			func(scan func(...any) error) error {
-				var a Account
-				var created int64
-				err := scan(&a.User, &a.Role, &a.State, &a.RevokedAt, &a.Creator, &created)
-				a.CreatedAt = time.UnixMilli(created)
-				all = append(all, a.Standing())
-				return err
-			})
-	})
+	err = storage.Each(ctx, s.db, `SELECT p.id, a.role, a.state, a.revoked_at, a.maker, a.created_at`+tables, nil,
+		func(scan func(...any) error) error {
+			var a Account
+			err := scan(&a.User, &a.Role, &a.State, &a.RevokedAt, &a.Creator, storage.Time(&a.CreatedAt))
+			all = append(all, a.Standing())
+			return err
+		})
 	return all, wrap("list account standings", err)
 }
 
 // StaffAndBots returns the user IDs of the owners, moderators and bots.
 func (s *Store) StaffAndBots(ctx context.Context) (users []string, err error) {
-	err = s.db.Read(ctx, func(q storage.Querier) error {
-		users = nil
-		return storage.Each(ctx, q, `SELECT p.id`+tables+`WHERE a.role <> $1 OR a.maker <> ''`, []any{Member},
-			func(scan func(...any) error) error {
-				users = append(users, "")
-				return scan(&users[len(users)-1])
-			})
-	})
+	users, err = storage.Column[string](ctx, s.db, `SELECT p.id`+tables+`WHERE a.role <> $1 OR a.maker <> ''`, Member)
 	return users, wrap("list staff and bots", err)
 }
 
 // HasOwner reports whether the server has an owner.
 func (s *Store) HasOwner(ctx context.Context) (owned bool, err error) {
-	err = s.db.Read(ctx, func(q storage.Querier) error {
-		return q.QueryRowContext(ctx, `SELECT EXISTS (SELECT 1 FROM accounts WHERE role = $1)`, Owner).Scan(&owned)
-	})
+	owned, err = storage.One[bool](ctx, s.db, `SELECT EXISTS (SELECT 1 FROM accounts WHERE role = $1)`, Owner)
 	return owned, wrap("find an owner", err)
 }
 

@@ -75,9 +75,9 @@ type Entry struct {
 
 // Log returns a room's entries, newest first, starting after the Key before unless that is 0. Entries are ordered by
 // time, because nodes may store them out of order.
-func Log(ctx context.Context, q storage.Querier, room, before int64, limit int) ([]Entry, error) {
+func Log(ctx context.Context, from storage.Reader, room, before int64, limit int) ([]Entry, error) {
 	var found []Entry
-	err := storage.Each(ctx, q, `
+	err := storage.Each(ctx, from, `
 		SELECT room_log.key, at, coalesce(maker.id, ''), coalesce(maker.name, ''), action,
 			coalesce(aim.id, ''), coalesce(aim.name, ''), detail, changes
 		FROM room_log LEFT JOIN people maker ON maker.key = made_by LEFT JOIN people aim ON aim.key = target
@@ -85,9 +85,9 @@ func Log(ctx context.Context, q storage.Querier, room, before int64, limit int) 
 		ORDER BY at DESC, room_log.key DESC LIMIT $3`, []any{room, before, limit}, func(scan func(...any) error) error {
 		var e Entry
 		var by, target Name
-		var at int64
-		err := scan(&e.Key, &at, &by.ID, &by.Name, &e.Action, &target.ID, &target.Name, &e.Detail, &e.Changes)
-		e.At, e.By, e.Target = time.UnixMilli(at), nameOrNil(by), nameOrNil(target)
+		err := scan(&e.Key, storage.Time(&e.At), &by.ID, &by.Name, &e.Action, &target.ID, &target.Name, &e.Detail,
+			&e.Changes)
+		e.By, e.Target = nameOrNil(by), nameOrNil(target)
 		found = append(found, e)
 		return err
 	})

@@ -41,20 +41,17 @@ type Decision struct {
 func (d Decision) HasLeft() bool { return d.VisitOnly && d.By == d.User }
 
 func decisionsSince(ctx context.Context, q storage.Querier, after int64) ([]Decision, error) {
-	var found []Decision
-	err := storage.Each(ctx, q, `
+	return storage.All(ctx, q, `
 		SELECT room, people.id, people.guest, role, network, at, coalesce(maker.id, ''), by_rank, visit_only
 		FROM room_people JOIN people ON people.key = room_people.person
 			LEFT JOIN people maker ON maker.key = made_by AND has_issuer = 1
-		WHERE changed > $1`, []any{after}, func(scan func(...any) error) error {
-		var d Decision
-		var guest, at, visitOnly int64
-		err := scan(&d.Room, &d.User, &guest, &d.Role, &d.Network, &at, &d.By, &d.Rank, &visitOnly)
-		d.Guest, d.At, d.VisitOnly = guest != 0, asTime(at), visitOnly != 0
-		found = append(found, d)
-		return err
-	})
-	return found, err
+		WHERE changed > $1`, []any{after},
+		func(d *Decision) []any {
+			return []any{
+				&d.Room, &d.User, &d.Guest, &d.Role, &d.Network, storage.OptionalTime(&d.At), &d.By, &d.Rank,
+				&d.VisitOnly,
+			}
+		})
 }
 
 // maxPeople limits the decisions per room. Beyond it, the oldest decision about a guest is evicted.
@@ -151,17 +148,16 @@ type Member struct {
 type Name struct{ ID, Name string }
 
 // People returns a room's roles and bans, newest first.
-func People(ctx context.Context, q storage.Querier, room int64) ([]Member, error) {
+func People(ctx context.Context, from storage.Reader, room int64) ([]Member, error) {
 	var found []Member
-	err := storage.Each(ctx, q, `
+	err := storage.Each(ctx, from, `
 		SELECT target.id, target.name, role, coalesce(maker.id, ''), coalesce(maker.name, ''), at
 		FROM room_people JOIN people target ON target.key = person LEFT JOIN people maker ON maker.key = made_by
 		WHERE room = $1 AND role <> '' ORDER BY at DESC, target.id`, []any{room}, func(scan func(...any) error) error {
 		var m Member
 		var by Name
-		var at int64
-		err := scan(&m.ID, &m.Name, &m.Role, &by.ID, &by.Name, &at)
-		m.At, m.By = time.UnixMilli(at), nameOrNil(by)
+		err := scan(&m.ID, &m.Name, &m.Role, &by.ID, &by.Name, storage.Time(&m.At))
+		m.By = nameOrNil(by)
 		found = append(found, m)
 		return err
 	})
@@ -186,19 +182,12 @@ type Membership struct {
 }
 
 // Memberships returns a user's roles in all rooms.
-func Memberships(ctx context.Context, q storage.Querier, user string) ([]Membership, error) {
-	var found []Membership
-	err := storage.Each(ctx, q, `
+func Memberships(ctx context.Context, from storage.Reader, user string) ([]Membership, error) {
+	found, err := storage.All(ctx, from, `
 		SELECT rooms.name, role, at
 		FROM room_people JOIN rooms ON rooms.key = room JOIN people ON people.key = person
-		WHERE people.id = $1 AND role <> '' ORDER BY rooms.name`, []any{user}, func(scan func(...any) error) error {
-		var p Membership
-		var at int64
-		err := scan(&p.Room, &p.Role, &at)
-		p.At = time.UnixMilli(at)
-		found = append(found, p)
-		return err
-	})
+		WHERE people.id = $1 AND role <> '' ORDER BY rooms.name`, []any{user},
+		func(p *Membership) []any { return []any{&p.Room, &p.Role, storage.Time(&p.At)} })
 	if err != nil {
 		return nil, fmt.Errorf("read user's room roles: %w", err)
 	}

@@ -91,36 +91,20 @@ func Since(ctx context.Context, q storage.Querier, after int64) (c Changes, err 
 }
 
 func roomsSince(ctx context.Context, q storage.Querier, after int64) ([]Room, error) {
-	var found []Room
-	err := storage.Each(ctx, q, `
+	return storage.All(ctx, q, `
 		SELECT rooms.key, rooms.name, conversation, locked, locked_at,
-			inviting, inviting_at, coalesce(people.id, ''), network, created_at, removed_at,
+			inviting, inviting_at, coalesce(people.id, ''), network, created_at, removed_at <> 0,
 			coalesce((SELECT max(at) FROM room_log WHERE room = rooms.key AND changes LIKE '%"enter":%'), created_at),
 			`+settingsColumns+`
 		FROM rooms LEFT JOIN people ON people.key = rooms.maker
-		WHERE changed > $1`, []any{after}, func(scan func(...any) error) error {
-		var r Room
-		var locked, lockedAt, inviting, invitingAt, createdAt, removedAt, enterAt int64
-		err := scan(append([]any{
-			&r.Key,
-			&r.Name,
-			&r.Conversation,
-			&locked,
-			&lockedAt,
-			&inviting,
-			&invitingAt,
-			&r.Maker,
-			&r.Network,
-			&createdAt,
-			&removedAt,
-			&enterAt,
-		}, r.fields()...)...)
-		r.Locked, r.LockedAt, r.CreatedAt, r.Removed = locked != 0, asTime(lockedAt), asTime(createdAt), removedAt != 0
-		r.Inviting, r.InvitingAt, r.EnterAt = inviting != 0, asTime(invitingAt), asTime(enterAt)
-		found = append(found, r)
-		return err
-	})
-	return found, err
+		WHERE changed > $1`, []any{after},
+		func(r *Room) []any {
+			return append([]any{
+				&r.Key, &r.Name, &r.Conversation, &r.Locked, storage.OptionalTime(&r.LockedAt), &r.Inviting,
+				storage.OptionalTime(&r.InvitingAt), &r.Maker, &r.Network, storage.OptionalTime(&r.CreatedAt),
+				&r.Removed, storage.OptionalTime(&r.EnterAt),
+			}, r.fields()...)
+		})
 }
 
 // Create creates a room and its conversation, with the creator as host. It ignores r's Key, Conversation, Maker and
@@ -147,9 +131,8 @@ func Create(ctx context.Context, q storage.Querier, r Room, creator person.Perso
 			`+settingsColumns+`)
 		VALUES ($1, $2, $3, $4, $5, $6, $7, 0, $8, $9, $10, `+settingsPlaceholders(11)+`) ON CONFLICT (name) DO NOTHING RETURNING key`,
 		append([]any{
-			r.Name, int64(conv), asInteger(r.Locked), fromTime(r.LockedAt), by, r.Network, r.CreatedAt.UnixMilli(),
-			changed,
-			asInteger(r.Inviting), fromTime(r.InvitingAt),
+			r.Name, int64(conv), asInteger(r.Locked), storage.OptionalMillis(r.LockedAt), by, r.Network,
+			r.CreatedAt.UnixMilli(), changed, asInteger(r.Inviting), storage.OptionalMillis(r.InvitingAt),
 		}, r.fields()...)...).Scan(&key)
 	if errors.Is(err, sql.ErrNoRows) {
 		return 0, ErrExists
@@ -252,20 +235,6 @@ func nextChange(ctx context.Context, q storage.Querier) (number int64, err error
 		return 0, fmt.Errorf("allocate room change number: %w", err)
 	}
 	return number, nil
-}
-
-func asTime(ms int64) time.Time {
-	if ms == 0 {
-		return time.Time{}
-	}
-	return time.UnixMilli(ms)
-}
-
-func fromTime(t time.Time) int64 {
-	if t.IsZero() {
-		return 0
-	}
-	return t.UnixMilli()
 }
 
 func asInteger(b bool) int {

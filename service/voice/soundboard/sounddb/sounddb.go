@@ -28,15 +28,11 @@ type Sound struct {
 }
 
 // List returns the sounds of a room, the oldest first.
-func List(ctx context.Context, q storage.Querier, room int64) (sounds []Sound, err error) {
+func List(ctx context.Context, from storage.Reader, room int64) (sounds []Sound, err error) {
 	// A file with an expiry time counts as deleted.
-	err = storage.Each(ctx, q, `SELECT file, name, emoji, owner FROM room_sounds JOIN files ON files.id = file
-		WHERE room = $1 AND expires_at IS NULL ORDER BY added_at, file`, []any{room}, func(scan func(...any) error) error {
-		var s Sound
-		err := scan(&s.ID, &s.Name, &s.Emoji, &s.By)
-		sounds = append(sounds, s)
-		return err
-	})
+	sounds, err = storage.All(ctx, from, `SELECT file, name, emoji, owner FROM room_sounds JOIN files ON files.id = file
+		WHERE room = $1 AND expires_at IS NULL ORDER BY added_at, file`, []any{room},
+		func(s *Sound) []any { return []any{&s.ID, &s.Name, &s.Emoji, &s.By} })
 	if err != nil {
 		return nil, fmt.Errorf("read the sounds of a room: %w", err)
 	}
@@ -47,12 +43,12 @@ func List(ctx context.Context, q storage.Querier, room int64) (sounds []Sound, e
 // is deleted with the room.
 func Add(ctx context.Context, q storage.Querier, room int64, s Sound) error {
 	// Lock the room row to serialize the limit check.
-	result, err := q.ExecContext(ctx, `UPDATE rooms SET key = key WHERE key = $1 AND removed_at = 0`, room)
+	n, err := storage.Affected(q.ExecContext(ctx, `UPDATE rooms SET key = key WHERE key = $1 AND removed_at = 0`, room))
 	if err != nil {
 		return fmt.Errorf("add a sound to a room: %w", err)
 	}
-	if n, err := result.RowsAffected(); err != nil || n == 0 {
-		return errors.Join(ErrNoRoom, err)
+	if n == 0 {
+		return ErrNoRoom
 	}
 	var conversation int64
 	if err := q.QueryRowContext(ctx, `SELECT conversation FROM rooms WHERE key = $1`, room).
@@ -91,13 +87,13 @@ func Forget(ctx context.Context, q storage.Querier, user string) error {
 
 // release expires the files of matching sounds. The sound rows are deleted with the files.
 func release(ctx context.Context, q storage.Querier, which string, args ...any) (found bool, err error) {
-	result, err := q.ExecContext(ctx, `UPDATE files SET expires_at = 0
-		WHERE expires_at IS NULL AND id IN (SELECT file FROM room_sounds JOIN files ON files.id = file WHERE `+which+`)`, args...)
+	n, err := storage.Affected(q.ExecContext(ctx, `UPDATE files SET expires_at = 0
+		WHERE expires_at IS NULL AND id IN (SELECT file FROM room_sounds JOIN files ON files.id = file WHERE `+which+`)`,
+		args...))
 	if err != nil {
 		return false, fmt.Errorf("remove sounds: %w", err)
 	}
-	n, err := result.RowsAffected()
-	return n > 0, err
+	return n > 0, nil
 }
 
 // Added is a sound in a user's data export.
@@ -110,17 +106,11 @@ type Added struct {
 }
 
 // Of returns the sounds that a user has added, the oldest first.
-func Of(ctx context.Context, q storage.Querier, user string) (all []Added, err error) {
-	err = storage.Each(ctx, q, `SELECT file, rooms.name, room_sounds.name, emoji, added_at
+func Of(ctx context.Context, from storage.Reader, user string) (all []Added, err error) {
+	all, err = storage.All(ctx, from, `SELECT file, rooms.name, room_sounds.name, emoji, added_at
 		FROM room_sounds JOIN files ON files.id = file JOIN rooms ON rooms.key = room
-		WHERE owner = $1 AND expires_at IS NULL ORDER BY added_at, file`, []any{user}, func(scan func(...any) error) error {
-		var a Added
-		var at int64
-		err := scan(&a.File, &a.Room, &a.Name, &a.Emoji, &at)
-		a.Time = time.UnixMilli(at)
-		all = append(all, a)
-		return err
-	})
+		WHERE owner = $1 AND expires_at IS NULL ORDER BY added_at, file`, []any{user},
+		func(a *Added) []any { return []any{&a.File, &a.Room, &a.Name, &a.Emoji, storage.Time(&a.Time)} })
 	if err != nil {
 		return nil, fmt.Errorf("read the sounds of a user: %w", err)
 	}
