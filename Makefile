@@ -230,7 +230,7 @@ screenshots: build ## Build: Regenerate the manual's images in docs/images (need
 	cd web/e2e && npm run chromium -- --config playwright.screenshots.config.ts
 
 .PHONY: generate
-generate: ## Everyday: Regenerate the protocol reference, OpenRPC, OpenAPI and wire.ts
+generate: ## Everyday: Regenerate the protocol reference, OpenRPC, OpenAPI and the clients' types
 	go run ./cmd/apigen
 
 .PHONY: lint-tools

@@ -1,5 +1,5 @@
-// Command apigen generates the OpenRPC and OpenAPI documents, the protocol reference, the permissions and the TypeScript client's types
-// from the server's Go declarations. Run it in the repository root.
+// Command apigen generates the OpenRPC and OpenAPI documents, the protocol reference, the permissions and the types of
+// the TypeScript and Go clients from the server's Go declarations. Run it in the repository root.
 package main
 
 import (
@@ -37,11 +37,16 @@ func generate(root string) (map[string][]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	goClient, err := p.goClient(goClientTypes)
+	if err != nil {
+		return nil, err
+	}
 	return map[string][]byte{
 		"api/spec/openapi.json":        openAPI,
 		"api/spec/openrpc.json":        p.openRPC(),
 		"docs/protocol/permissions.md": p.permissions(),
 		"docs/protocol/reference.md":   p.reference(),
+		"signaling/client/protocol.go": goClient,
 		"web/client/src/core/wire.ts":  p.typeScript(),
 	}, nil
 }

@@ -71,6 +71,7 @@ type field struct {
 // value is the type of a field.
 type value struct {
 	kind   string // "string", "integer", "number", "boolean", "true", "array", "map", "object" or "any"
+	scalar string // the Go type, unless it is made of other values
 	enum   []string
 	null   bool
 	elem   *value  // element type of an array or map
@@ -230,21 +231,21 @@ func (p *protocol) addFields(o *object, t reflect.Type, isInput bool) error {
 func (p *protocol) valueOf(t reflect.Type, allowed []string) (value, error) {
 	switch {
 	case t == reflect.TypeFor[json.RawMessage]():
-		return value{kind: "object"}, nil
+		return value{kind: "object", scalar: "json.RawMessage"}, nil
 	case t == reflect.TypeFor[[]byte]():
-		return value{kind: "string"}, nil
+		return value{kind: "string", scalar: "[]byte"}, nil
 	}
 	switch t.Kind() {
 	case reflect.Pointer:
 		return p.valueOf(t.Elem(), allowed)
 	case reflect.Interface:
-		return value{kind: "any"}, nil
+		return value{kind: "any", scalar: "any"}, nil
 	case reflect.Bool:
-		return value{kind: "boolean"}, nil
+		return value{kind: "boolean", scalar: "bool"}, nil
 	case reflect.Int, reflect.Int64, reflect.Uint32, reflect.Uint64:
-		return value{kind: "integer"}, nil
+		return value{kind: "integer", scalar: t.Kind().String()}, nil
 	case reflect.Float64:
-		return value{kind: "number"}, nil
+		return value{kind: "number", scalar: "float64"}, nil
 	case reflect.String:
 		if allowed == nil && t.PkgPath() != "" {
 			if err := p.sources.load(t.PkgPath()); err != nil {
@@ -252,7 +253,7 @@ func (p *protocol) valueOf(t reflect.Type, allowed []string) (value, error) {
 			}
 			allowed = p.sources.constants[t.PkgPath()+"."+t.Name()]
 		}
-		return value{kind: "string", enum: allowed}, nil
+		return value{kind: "string", scalar: "string", enum: allowed}, nil
 	case reflect.Slice, reflect.Map:
 		of, err := p.valueOf(t.Elem(), allowed)
 		if t.Kind() == reflect.Map {

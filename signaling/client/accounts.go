@@ -9,69 +9,6 @@ import (
 	"net/http"
 )
 
-// Home describes a server that has a database.
-type Home struct {
-	Name         string   `json:"name"`
-	Registration string   `json:"registration"` // "invite", "approve", "open", "closed"
-	Lasting      bool     `json:"lasting"`      // false: all data is lost when the server stops
-	Passkeys     bool     `json:"passkeys"`
-	Account      *Account `json:"account"` // the signed-in account, or nil
-	Translates   bool     `json:"translates"`
-	Previews     bool     `json:"previews"`
-	Guests       bool     `json:"guests"` // users may connect without an account or invitation
-	// NoEncryptedRooms means that the operator has turned off end-to-end encrypted rooms.
-	NoEncryptedRooms bool `json:"noEncryptedRooms"`
-	// RoomCreation is "members" or "moderators", and Transcription "all", "members", "hosts" or "off". Earlier
-	// releases send neither.
-	RoomCreation  string `json:"roomCreation"`
-	Transcription string `json:"transcription"`
-	// RoomCreationFixed and TranscriptionFixed mean that the operator has set them, so that owners cannot.
-	RoomCreationFixed  bool `json:"roomCreationFixed"`
-	TranscriptionFixed bool `json:"transcriptionFixed"`
-	// LimitNewcomers means that guests and accounts of less than a day have a lower posting rate.
-	LimitNewcomers bool `json:"limitNewcomers"`
-	// PausedAfter, unless 0, pauses guests and the accounts that were created after it, in Unix milliseconds.
-	PausedAfter     int64 `json:"pausedAfter"`
-	WaitingAccounts int   `json:"waitingAccounts"` // only for moderators
-	// Provider is the OpenID Connect provider that users may sign in with, or nil.
-	Provider *struct {
-		Name   string `json:"name"`
-		Issuer string `json:"issuer"` // its URL
-		Away   bool   `json:"away"`   // it was recently unreachable
-	} `json:"provider"`
-	Files *struct {
-		Most int64 `json:"most"` // maximum file size in bytes
-	} `json:"files"` // nil if uploads are disabled
-}
-
-// Person is a user's public profile.
-type Person struct {
-	ID      string `json:"id"`
-	Name    string `json:"name"`
-	Account bool   `json:"account"`
-	Role    string `json:"role"` // "owner", "moderator", "member"
-	About   string `json:"about"`
-	Hue     *int   `json:"hue"`     // 0 to 359
-	Picture string `json:"picture"` // the avatar's path on the server
-	Bot     bool   `json:"bot"`     // this is a bot account
-}
-
-// Account is a registered user.
-type Account struct {
-	Person
-
-	Login     string `json:"login"`
-	CreatedAt int64  `json:"createdAt"` // Unix milliseconds
-	State     string `json:"state"`     // "active", "waiting", "disabled"
-	SeenAt    int64  `json:"seenAt"`
-}
-
-// SignedIn is the response to signing up or in. Token is for Connect and for [HTTP].
-type SignedIn struct {
-	Token   string  `json:"token"`
-	Account Account `json:"account"`
-}
-
 // HTTP is a client for the server's HTTP API. Client and Token are optional.
 type HTTP struct {
 	URL    string // https://example.org
@@ -89,27 +26,10 @@ func (h HTTP) SignIn(ctx context.Context, login, password string) (in SignedIn, 
 	return in, err
 }
 
-// NewAccount holds the sign-up fields. Link is an invitation's secret, if the server requires one.
-type NewAccount struct {
-	Login    string `json:"login"`
-	Password string `json:"password"`
-	Name     string `json:"name"`
-	Link     string `json:"link,omitempty"`
-}
-
 // SignUp creates an account. If the response has no Token, the account awaits approval.
 func (h HTTP) SignUp(ctx context.Context, a NewAccount) (in SignedIn, err error) {
 	err = h.Post(ctx, "/v1/account/sign_up", a, &in)
 	return in, err
-}
-
-// ByProvider holds the options of an OpenID Connect sign-in. All are optional.
-type ByProvider struct {
-	To      string `json:"to,omitempty"`      // the app path to redirect to afterwards
-	Link    string `json:"link,omitempty"`    // an invitation's secret, if a new account requires one
-	Resume  string `json:"resume,omitempty"`  // the resume token of a guest to turn into the account
-	Add     bool   `json:"add,omitempty"`     // link the provider to the signed-in account
-	Another bool   `json:"another,omitempty"` // create an account even if one with the same login exists
 }
 
 // SignInByProvider returns the provider's authorization URL. The browser that opens it must have the cookie set by this

@@ -8,26 +8,6 @@ import (
 	"time"
 )
 
-// AuditEntry is an entry of the server's audit log.
-type AuditEntry struct {
-	ID      int            `json:"id"`
-	Time    int64          `json:"time"`   // Unix ms
-	Action  string         `json:"action"` // such as "account.created"
-	Actor   User           `json:"actor"`  // this and the following are zero where they do not apply
-	Address string         `json:"address"`
-	Target  User           `json:"target"`
-	Room    string         `json:"room"`
-	Details map[string]any `json:"details"`
-}
-
-// AuditQuery selects entries of the audit log. The zero value selects the newest.
-type AuditQuery struct {
-	Before int    `json:"before,omitempty"` // the ID of the last entry of the previous page
-	Action string `json:"action,omitempty"` // an action, or a group such as "sign_in"
-	User   string `json:"user,omitempty"`   // as the actor or the target
-	Room   string `json:"room,omitempty"`
-}
-
 // AuditLog returns up to 100 entries, newest first. It requires an API key or an owner's token.
 func (h HTTP) AuditLog(ctx context.Context, q AuditQuery) ([]AuditEntry, error) {
 	var page struct {

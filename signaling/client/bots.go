@@ -6,34 +6,9 @@ import (
 	"fmt"
 )
 
-// Bot is a bot account, as moderators see it.
-type Bot struct {
-	Person
-
-	Maker     string `json:"maker"`     // the creator's user ID
-	CreatedAt int64  `json:"createdAt"` // Unix milliseconds
-	SeenAt    int64  `json:"seenAt"`    // 0: never
-	HasToken  bool   `json:"hasToken"`
-}
-
-// MadeBot is a bot and its new token, if one was issued. The token cannot be retrieved later.
-type MadeBot struct {
-	Bot   Bot    `json:"bot"`
-	Token string `json:"token"`
-}
-
 // MakeBot creates a bot account. It requires a moderator or owner.
 func (c *Client) MakeBot(ctx context.Context, name, about string) (MadeBot, error) {
 	return invoke[MadeBot](ctx, c, "make_bot", object{"name": name, "about": about})
-}
-
-// BotChange is a partial update of a bot; nil fields are unchanged.
-type BotChange struct {
-	User  string  `json:"user"`
-	Name  *string `json:"name,omitempty"`
-	About *string `json:"about,omitempty"`
-	// Token is "new" or "none". Either revokes the current token and ends its sessions.
-	Token string `json:"token,omitempty"`
 }
 
 // ChangeBot updates a bot. It requires a moderator or owner.
@@ -57,14 +32,6 @@ func (c *Client) SetCommands(ctx context.Context, commands map[string]string) er
 	return c.Call(ctx, "set_commands", object{"commands": commands}, nil)
 }
 
-// BotCommand is a bot's slash command.
-type BotCommand struct {
-	Name  string `json:"name"`
-	About string `json:"about"`
-	Bot   User   `json:"bot"`
-	Away  bool   `json:"away"` // the bot is not connected
-}
-
 // Commands lists the slash commands available in a conversation.
 func (c *Client) Commands(ctx context.Context, conversation string) ([]BotCommand, error) {
 	return invokeField[[]BotCommand](ctx, c, "commands", "commands", object{"conversation": conversation})
@@ -73,17 +40,6 @@ func (c *Client) Commands(ctx context.Context, conversation string) ([]BotComman
 // Press presses a button in a bot's message. command is the button's command, such as "/vote tea".
 func (c *Client) Press(ctx context.Context, conversation string, seq int, command string) error {
 	return c.Call(ctx, "press", object{"conversation": conversation, "seq": seq, "command": command}, nil)
-}
-
-// CommandEvent is the params of command: a user invoked one of this bot's commands.
-type CommandEvent struct {
-	Name         string `json:"name"` // without the /
-	Text         string `json:"text"` // the arguments
-	From         User   `json:"from"`
-	Room         string `json:"room"`         // "" in a direct message
-	Conversation string `json:"conversation"` // "" in an ephemeral room
-	Seq          int    `json:"seq"`          // the message with the command or the button
-	Pressed      bool   `json:"pressed"`      // invoked by a button
 }
 
 // Respond posts where a command was given: as a reply to it, unless it was a button. In an ephemeral

@@ -7,6 +7,9 @@
 // separate from the Client because audio outlives a broken WebSocket: after a resume, the same Media
 // continues with another Client. [RunBot] provides a Client that reconnects by itself.
 //
+// The protocol's structs are generated from the server's. Their comments call fields by their JSON names, and a field
+// that is absent or null in JSON is zero or nil.
+//
 //	engine, err := client.NewEngine(client.EngineConfig{})
 //	if err != nil {
 //		return err

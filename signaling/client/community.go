@@ -5,18 +5,6 @@ import (
 	"time"
 )
 
-// UserState is the user's own status and restrictions. It is in [ConnectResult], and the params of user_state.
-type UserState struct {
-	Status        string `json:"status"`    // "online", "idle", "dnd"
-	Invisible     bool   `json:"invisible"` // the user appears offline
-	Blocked       []User `json:"blocked"`
-	TimeoutUntil  int64  `json:"timeoutUntil"` // Unix milliseconds; 0: no timeout
-	TimeoutReason string `json:"timeoutReason"`
-	RefuseDirect  bool   `json:"refuseDirect"`
-	RefuseGroups  bool   `json:"refuseGroups"`
-	RemoteToken   bool   `json:"remoteToken"` // the user has a remote-control token
-}
-
 // Block stops a user's calls, private messages, voice whispers, notifications and audio.
 func (c *Client) Block(ctx context.Context, user string) error {
 	return c.Call(ctx, "block", object{"user": user}, nil)
@@ -36,13 +24,6 @@ func (c *Client) SetStatus(ctx context.Context, status string) error {
 // SetPrivacy sets whether the user refuses new direct messages, and being added to group chats.
 func (c *Client) SetPrivacy(ctx context.Context, refuseDirect, refuseGroups bool) error {
 	return c.Call(ctx, "set_privacy", object{"refuseDirect": refuseDirect, "refuseGroups": refuseGroups}, nil)
-}
-
-// Timeout is a user who may not speak or write for a time.
-type Timeout struct {
-	User   User   `json:"user"`
-	Until  int64  `json:"until"` // Unix milliseconds
-	Reason string `json:"reason"`
 }
 
 // SetTimeout bars a user from speaking and writing for a duration; 0 ends that. It requires a server moderator.
@@ -72,12 +53,6 @@ func (c *Client) ArrangeRooms(ctx context.Context, rooms []string, categories ma
 		Rooms      []string          `json:"rooms"`
 		Categories map[string]string `json:"categories,omitempty"`
 	}{rooms, categories}, nil)
-}
-
-// RemoteControlEvent is the params of remote_control. It is only sent to clients that set [ConnectParams.Remote].
-type RemoteControlEvent struct {
-	Action string `json:"action"` // "press", "release", or "mute" and "deafen", which toggle
-	Hold   int64  `json:"hold"`   // milliseconds after which a press must be released, unless it is renewed
 }
 
 // MakeRemoteToken creates the user's remote-control token, and revokes any earlier one.

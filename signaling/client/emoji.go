@@ -2,18 +2,6 @@ package client
 
 import "context"
 
-// CustomEmoji is an image that replaces :name: in messages and reactions.
-type CustomEmoji struct {
-	ID   string `json:"id"` // also its file's ID
-	Name string `json:"name"`
-}
-
-// EmojiChangedEvent is the params of emoji_changed.
-type EmojiChangedEvent struct {
-	Emoji   CustomEmoji `json:"emoji"`
-	Removed bool        `json:"removed,omitempty"` // otherwise it is new or renamed
-}
-
 // CustomEmoji lists the server's custom emoji, the oldest first.
 func (c *Client) CustomEmoji(ctx context.Context) ([]CustomEmoji, error) {
 	return invokeField[[]CustomEmoji](ctx, c, "emoji", "custom_emoji", object{})

@@ -14,28 +14,6 @@ import (
 	"strings"
 )
 
-// File is a message attachment.
-type File struct {
-	ID       string       `json:"id"`
-	Name     string       `json:"name"`
-	Type     string       `json:"type"` // media type, as detected by the server
-	Size     int64        `json:"size"`
-	Kind     string       `json:"kind"` // "image", "video", "audio", "voice", "file"
-	Width    int          `json:"width"`
-	Height   int          `json:"height"`
-	Preview  *PictureSize `json:"preview"` // the thumbnail's size; nil if there is none
-	Duration int64        `json:"duration"`
-	Waveform []byte       `json:"waveform"`
-
-	Recording *RecordedTalk `json:"recording"` // nil unless the file is a room recording
-}
-
-// PictureSize is an image size in pixels.
-type PictureSize struct {
-	Width  int `json:"width"`
-	Height int `json:"height"`
-}
-
 // uploadTries limits consecutive upload retries that make no progress.
 const uploadTries = 5
 

@@ -4,41 +4,8 @@ import (
 	"context"
 )
 
-// UserGroup is a named set of users.
-type UserGroup struct {
-	ID      string `json:"id"`
-	Name    string `json:"name"`
-	Members int    `json:"members"`
-	OIDC    string `json:"oidc"` // the value of the role claim that it follows; only for server moderators
-	// RestrictMentions means that only server moderators may mention it.
-	RestrictMentions bool `json:"restrictMentions"`
-}
-
 // Mention returns the entry of a message's mentions that notifies the group's members.
 func (g UserGroup) Mention() string { return "group:" + g.ID }
-
-// GroupMember is a user in a group.
-type GroupMember struct {
-	User User `json:"user"`
-	OIDC bool `json:"oidc"` // the provider added them
-}
-
-// GroupChange changes a group; nil fields are unchanged.
-type GroupChange struct {
-	Name   *string  `json:"name,omitempty"`
-	OIDC   *string  `json:"oidc,omitempty"`
-	Add    []string `json:"add,omitempty"` // user IDs
-	Remove []string `json:"remove,omitempty"`
-
-	RestrictMentions *bool `json:"restrictMentions,omitempty"`
-}
-
-// RoomGroup is a group's role in a persistent room.
-type RoomGroup struct {
-	ID   string `json:"id"`
-	Name string `json:"name"`
-	Role string `json:"role"` // "host", "speaker", "listener"
-}
 
 // Groups lists all groups.
 func (c *Client) Groups(ctx context.Context) ([]UserGroup, error) {

@@ -8,45 +8,11 @@ import (
 	"net/url"
 )
 
-// OutsideView is the pre-join info of a room.
-type OutsideView struct {
-	Room         string `json:"room"`
-	Title        string `json:"title"`
-	Topic        string `json:"topic"`
-	Participants int    `json:"participants"`
-	People       []User `json:"people"` // the first 12
-	Recorded     bool   `json:"recorded"`
-	Transcribing bool   `json:"transcribing"` // for live captions or a recording
-
-	Broadcast *BroadcastStatus `json:"broadcast"` // nil unless the room is being broadcast
-}
-
 // Door returns the pre-join info of a room that the caller may join. The room's actual name may differ in case or
 // character width.
 func (h HTTP) Door(ctx context.Context, room string) (view OutsideView, err error) {
 	err = h.Do(ctx, http.MethodGet, "/v1/door?room="+url.QueryEscape(room), "", nil, &view)
 	return view, err
-}
-
-// Connection is the audio quality of a participant's connection.
-type Connection struct {
-	Sound     string  `json:"sound"`     // "good", "fair", "poor", "lost"
-	RoundTrip float64 `json:"roundTrip"` // ms; 0: not measured yet
-	LossDown  float64 `json:"lossDown"`  // downlink packet loss, 0 to 1
-	LossUp    float64 `json:"lossUp"`    // uplink packet loss, 0 to 1
-}
-
-// Insider is a participant with their connection statistics.
-type Insider struct {
-	Participant Participant `json:"participant"`
-	Connection  *Connection `json:"connection"` // nil without a media connection
-}
-
-// Interior is a moderator's view of a room.
-type Interior struct {
-	Room         *RoomInfo `json:"room"`         // nil while the room is empty
-	Participants int       `json:"participants"` // total
-	People       []Insider `json:"people"`       // the first 1,000
 }
 
 // InspectRoom returns a room's participants and their connection quality; "" is the current room. It requires a host or

@@ -214,15 +214,6 @@ func (m *Media) Join(ctx context.Context, c *Client, p JoinParams) (JoinResult, 
 	return r, m.Answer(r.Answer)
 }
 
-// EchoResult is the result of echo.
-type EchoResult struct {
-	Answer string `json:"answer"`
-	// Reached lists the protocols over which any client has reached the server from the internet: "udp", "tcp".
-	Reached []string `json:"reached"`
-	// Ports are the server's UDP and TCP media ports.
-	Ports []int `json:"ports"`
-}
-
 // Echo starts an echo test outside any room: the Media's audio returns on its first slot for up to 20 s.
 func (m *Media) Echo(ctx context.Context, c *Client) (r EchoResult, err error) {
 	offer, _, err := m.Offer(false)

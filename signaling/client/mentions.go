@@ -2,25 +2,6 @@ package client
 
 import "context"
 
-// MentionName is a name that follows an @ in a message.
-type MentionName struct {
-	ID   string `json:"id"` // a user ID, a group's mention, "*" or "@here"
-	Name string `json:"name"`
-}
-
-// UnreachedMention is a mention that notifies nobody.
-type UnreachedMention struct {
-	ID     string `json:"id"`
-	Name   string `json:"name"`
-	Reason string `json:"reason"` // "forbidden", "no_access", "too_many"
-}
-
-// InboxEntry is a message that mentions the user or replies to them.
-type InboxEntry struct {
-	Post   Post `json:"post"`
-	Unread bool `json:"unread"`
-}
-
 // Mentions returns the 50 most recent messages that mention the user or reply to them, newest first.
 func (c *Client) Mentions(ctx context.Context) ([]InboxEntry, error) {
 	return invokeField[[]InboxEntry](ctx, c, "mentions", "mentions", nil)

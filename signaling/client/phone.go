@@ -2,24 +2,6 @@ package client
 
 import "context"
 
-// DialIn describes how to join a room by phone.
-type DialIn struct {
-	Numbers   []string `json:"numbers"`
-	PIN       string   `json:"pin"`       // empty while dial-in is off or suspended
-	Suspended bool     `json:"suspended"` // the PIN's creator could not create it now
-	Host      bool     `json:"host"`      // this user may call SetDialIn
-	Prefixes  []string `json:"prefixes"`  // of the numbers that this user may pass to CallPhone
-}
-
-// PhoneCall is a call that a host has placed. It is also the payload of the "phone_call" notification.
-type PhoneCall struct {
-	ID     string `json:"id"`
-	Room   string `json:"room"`
-	Number string `json:"number"`
-	State  string `json:"state"`  // "calling", "answered", "joined" or "ended"
-	Reason string `json:"reason"` // why it has ended, such as "busy" or "no_answer"
-}
-
 // DialIn returns a room's phone numbers and PIN, to whoever may invite to it.
 func (c *Client) DialIn(ctx context.Context, room string) (DialIn, error) {
 	return invoke[DialIn](ctx, c, "dial_in", object{"room": room})

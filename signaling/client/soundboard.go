@@ -2,20 +2,6 @@ package client
 
 import "context"
 
-// Sound is a soundboard clip of a persistent room.
-type Sound struct {
-	ID    string `json:"id"` // also its file's ID
-	Name  string `json:"name"`
-	Emoji string `json:"emoji"`
-	By    string `json:"by"` // the ID of the user who added it
-}
-
-// SoundEvent is the params of sound: a participant triggered a clip, which the client should play immediately.
-type SoundEvent struct {
-	Sound string `json:"sound"` // a built-in clip's name, or an ID
-	By    User   `json:"by"`
-}
-
 // PlaySound plays a clip to everyone in the room: a built-in one by name, or one of the room's by ID.
 func (c *Client) PlaySound(ctx context.Context, sound string) error {
 	return c.Call(ctx, "play_sound", object{"sound": sound}, nil)

@@ -2,44 +2,6 @@ package client
 
 import "context"
 
-// Aside is a voice whisper: audio that only selected users hear.
-type Aside struct {
-	ID     string        `json:"id"`
-	From   User          `json:"from"`
-	To     []string      `json:"to"`     // the recipients' user IDs
-	People []AsidePerson `json:"people"` // the users currently connected to it
-	Commit string        `json:"commit"` // its key, in an end-to-end encrypted room
-	Ended  bool          `json:"ended"`
-
-	Slots      map[string]string `json:"slots"`      // the user ID in each audio slot, by mid
-	ListenOnly bool              `json:"listenOnly"` // the role or the whisper grant forbids speaking here
-	Muted      bool              `json:"muted"`      // a moderator has stopped the audio; SpeakAside resumes it
-}
-
-// AsidePerson is a member of a voice whisper.
-type AsidePerson struct {
-	ID       string `json:"id"` // user ID
-	Name     string `json:"name"`
-	Speaking bool   `json:"speaking"`
-}
-
-// AsideEvent is an invitation to a voice whisper or an update of one.
-type AsideEvent struct {
-	Aside Aside `json:"aside"`
-}
-
-// WhisperingEvent reports that a participant started or stopped a voice whisper.
-type WhisperingEvent struct {
-	Participant string `json:"participant"`
-	Whispering  bool   `json:"whispering"`
-}
-
-// AsideResult is the result of aside.
-type AsideResult struct {
-	Answer string `json:"answer"` // SDP
-	Aside  Aside  `json:"aside"`
-}
-
 // Aside starts a voice whisper to the given users. The Media must be dedicated to it: its audio reaches only them.
 func (m *Media) Aside(ctx context.Context, c *Client, to ...string) (Aside, error) {
 	offer, _, err := m.Offer(false)
