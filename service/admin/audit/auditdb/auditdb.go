@@ -105,8 +105,8 @@ func List(ctx context.Context, db *storage.DB, filter Query) (entries []Entry, e
 	where(filter.Room != "", `l.room = $`, filter.Room)
 	query := `SELECT l.id, l.at, l.action, l.actor, l.address, l.target, l.room, l.details, COALESCE(a.name, ''), COALESCE(t.name, '')
 		FROM audit_log l LEFT JOIN people a ON a.id = l.actor LEFT JOIN people t ON t.id = l.target
-		WHERE ` + strings.Join(conditions, " AND ") +
-		` ORDER BY l.id DESC LIMIT ` + strconv.Itoa(filter.Limit)
+		WHERE `
+	query += strings.Join(conditions, " AND ") + ` ORDER BY l.id DESC LIMIT ` + strconv.Itoa(filter.Limit)
 	err = db.Read(ctx, func(q storage.Querier) error {
 		return storage.Each(ctx, q, query, args, func(scan func(...any) error) error {
 			var e Entry

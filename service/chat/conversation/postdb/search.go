@@ -82,8 +82,8 @@ func byID(a, b stored) int { return cmp.Compare(a.id, b.id) }
 // readable returns the conversations that a search covers.
 func readable(ctx context.Context, q storage.Querier, query Search) (ids []ID, err error) {
 	ids, err = storage.Column[ID](ctx, q,
-		`SELECT m.conversation FROM people u JOIN members m ON m.person = u.key JOIN conversations c ON c.id = m.conversation
-		WHERE u.id = $1 AND c.kind IN ('direct', 'group')`, query.Who)
+		`SELECT m.conversation FROM people u JOIN members m ON m.person = u.key
+		JOIN conversations c ON c.id = m.conversation WHERE u.id = $1 AND c.kind IN ('direct', 'group')`, query.Who)
 	ids = slices.Concat(query.Rooms, ids)
 	if query.Only != 0 {
 		if slices.Contains(ids, query.Only) {

@@ -257,8 +257,9 @@ func (w *sweeper) expireGuestConversations(ctx context.Context) error {
 	from := w.conversation
 	err := w.store.cfg.DB.Read(ctx, func(q storage.Querier) (err error) {
 		ids, err = storage.Column[int64](ctx, q,
-			`SELECT c.id FROM conversations c WHERE c.id > $1 AND c.id <= $2 AND c.kind IN ('direct', 'group') AND c.last_at < $3
-			AND NOT EXISTS (SELECT 1 FROM members m JOIN people u ON u.key = m.person WHERE m.conversation = c.id AND u.guest = 0)`,
+			`SELECT c.id FROM conversations c WHERE c.id > $1 AND c.id <= $2 AND c.kind IN ('direct', 'group')
+			AND c.last_at < $3 AND NOT EXISTS (SELECT 1 FROM members m JOIN people u ON u.key = m.person
+			WHERE m.conversation = c.id AND u.guest = 0)`,
 			from, from+sweepRange, time.Now().Add(-guestRetention).UnixMilli())
 		if err != nil {
 			return err

@@ -25,8 +25,8 @@ func FindUnattached(ctx context.Context, q storage.Querier, ids []string) (map[s
 	placeholders, args := storage.List(ids)
 	now := millis(time.Now())
 	err := storage.Each(ctx, q,
-		`SELECT id, owner, details, expires_at FROM files WHERE conversation = 0 AND content > 0 AND id IN `+placeholders,
-		args,
+		`SELECT id, owner, details, expires_at FROM files
+		WHERE conversation = 0 AND content > 0 AND id IN `+placeholders, args,
 		func(scan func(...any) error) error {
 			var id, details string
 			var f Unattached

@@ -77,7 +77,8 @@ type Summary struct {
 // List returns the non-empty queues, oldest first.
 func (s *Store) List(ctx context.Context, limit int) (all []Summary, err error) {
 	all, err = storage.All(ctx, s.db,
-		`SELECT e.receiver, e.subject, count(*), min(e.at), COALESCE(min(q.due_at), 0), COALESCE(min(q.attempts), 0), COALESCE(min(q.error), '')
+		`SELECT e.receiver, e.subject, count(*), min(e.at), COALESCE(min(q.due_at), 0),
+		COALESCE(min(q.attempts), 0), COALESCE(min(q.error), '')
 		FROM webhook_events e LEFT JOIN webhook_queues q ON q.receiver = e.receiver AND q.subject = e.subject
 		WHERE e.taken_at IS NULL GROUP BY e.receiver, e.subject ORDER BY min(e.at) LIMIT $1`, []any{limit},
 		func(one *Summary) []any {
@@ -100,7 +101,8 @@ func (s *Store) Count(ctx context.Context) (waiting map[string]int, err error) {
 func (s *Store) TryNow(ctx context.Context, of Queue, now time.Time) (queues int64, err error) {
 	queues, err = storage.WriteValue(ctx, s.db, func(q storage.Querier) (int64, error) {
 		return storage.Affected(q.ExecContext(ctx,
-			`UPDATE webhook_queues SET due_at = $1 WHERE receiver = $2 AND (subject = $3 OR $3 = '') AND due_at IS NOT NULL AND holder = ''`,
+			`UPDATE webhook_queues SET due_at = $1
+			WHERE receiver = $2 AND (subject = $3 OR $3 = '') AND due_at IS NOT NULL AND holder = ''`,
 			now.UnixMilli(), of.Receiver, of.Subject))
 	})
 	return queues, wrap("try events again", err)

@@ -144,8 +144,8 @@ func StartedBy(ctx context.Context, q storage.Querier, user string) ([]Recording
 
 func list(ctx context.Context, from storage.Reader, condition string, args ...any) (found []Recording, err error) {
 	found, err = storage.All(ctx, from,
-		`SELECT id, conversation, room, owner, name, guest, holder, space, bytes, began_at, heard_at, ended_at, cause, transcript
-		FROM recordings WHERE `+condition+` ORDER BY began_at`, args,
+		`SELECT id, conversation, room, owner, name, guest, holder, space, bytes, began_at, heard_at, ended_at,
+		cause, transcript FROM recordings WHERE `+condition+` ORDER BY began_at`, args,
 		func(r *Recording) []any {
 			return []any{
 				&r.ID, &r.Conversation, &r.Room, &r.Owner.ID, &r.Owner.Name, &r.Owner.Guest, &r.Holder, &r.Space,

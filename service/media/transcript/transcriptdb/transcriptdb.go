@@ -66,7 +66,8 @@ func Next(ctx context.Context, q storage.Querier, now time.Time) (j Job, err err
 // or ErrNoJob if another node has saved it in between.
 func Save(ctx context.Context, q storage.Querier, j Job, due time.Time) (Job, error) {
 	n, err := storage.Affected(q.ExecContext(ctx,
-		`UPDATE transcript_jobs SET speaker = $1, done_ms = $2, bytes = $3, failures = $4, due_at = $5 WHERE file = $6 AND due_at = $7`,
+		`UPDATE transcript_jobs SET speaker = $1, done_ms = $2, bytes = $3, failures = $4, due_at = $5
+		WHERE file = $6 AND due_at = $7`,
 		j.Speaker, j.Done.Milliseconds(), j.Bytes, j.Failures, due.UnixMilli(), j.File, j.due))
 	if err != nil {
 		return j, fmt.Errorf("save a transcript job: %w", err)
