@@ -22,7 +22,7 @@ var ErrTooManyKeys = errors.New("stream key limit reached")
 type BroadcastStatus struct {
 	// The number of players that get the room's mix, by WHEP or the listen link.
 	Listeners int `json:"listeners"`
-	// The public listen link is on.
+	// The public listen link is on, and neither paused nor suspended.
 	Public bool `json:"public"`
 	// The link's page names who is speaking.
 	ShowSpeakers bool `json:"showSpeakers,omitempty"`
@@ -46,6 +46,18 @@ type BroadcastKey struct {
 	Issuer    policy.Issuer `json:",omitzero"`
 	// ShowSpeakers is set on a listen link whose page names who is speaking.
 	ShowSpeakers bool `json:",omitempty"`
+	// Paused is set on a listen link that stays valid, but carries nothing.
+	Paused bool `json:",omitempty"`
+	// Suspended is set on an ephemeral room's listen link whose issuer could not create it now. It decides no access.
+	Suspended bool `json:",omitempty"`
+}
+
+// LinkAmong returns the listen link among a room's keys.
+func LinkAmong(keys []BroadcastKey) (link BroadcastKey, found bool) {
+	if i := slices.IndexFunc(keys, BroadcastKey.IsLink); i >= 0 {
+		return keys[i], true
+	}
+	return link, false
 }
 
 // Stream marks a participant as an encoder's. `mute_everyone` spares it, since it cannot unmute itself. Only the server
@@ -83,8 +95,8 @@ func (b Broadcast) IsStream(participant string) bool {
 // Status summarizes the state.
 func (b Broadcast) Status() BroadcastStatus {
 	s := BroadcastStatus{Public: b.StoredLink, ShowSpeakers: b.StoredLink && b.StoredSpeakers}
-	if i := slices.IndexFunc(b.Keys, BroadcastKey.IsLink); i >= 0 {
-		s.Public, s.ShowSpeakers = true, b.Keys[i].ShowSpeakers
+	if link, found := LinkAmong(b.Keys); found && !link.Paused && !link.Suspended {
+		s.Public, s.ShowSpeakers = true, link.ShowSpeakers
 	}
 	for _, l := range b.Listeners {
 		s.Listeners += l.Count
@@ -120,8 +132,10 @@ type BroadcastChange struct {
 	StoredLink *bool `json:",omitempty"`
 	// AddStream must wait until all nodes know it: earlier releases ignore it, and their replicas would diverge.
 	AddStream *Stream `json:",omitempty"`
-	// ShowSpeakers changes the listen link, if there is one. True must wait like AddStream.
+	// These change the listen link, if there is one. True must wait like AddStream.
 	ShowSpeakers *bool `json:",omitempty"`
+	Paused       *bool `json:",omitempty"`
+	Suspended    *bool `json:",omitempty"`
 }
 
 // Broadcast returns the room's broadcast state.
@@ -156,10 +170,11 @@ func (r *Room) ChangeBroadcast(_ time.Time, c BroadcastChange) ([]Event, error) 
 		b.StoredSpeakers = b.StoredSpeakers && b.StoredLink
 	case c.ShowSpeakers != nil:
 		b.StoredSpeakers = *c.ShowSpeakers && b.StoredLink
-		if i := slices.IndexFunc(b.Keys, BroadcastKey.IsLink); i >= 0 {
-			b.Keys = slices.Clone(b.Keys)
-			b.Keys[i].ShowSpeakers = *c.ShowSpeakers
-		}
+		b.changeLink(func(link *BroadcastKey) { link.ShowSpeakers = *c.ShowSpeakers })
+	case c.Paused != nil:
+		b.changeLink(func(link *BroadcastKey) { link.Paused = *c.Paused })
+	case c.Suspended != nil:
+		b.changeLink(func(link *BroadcastKey) { link.Suspended = *c.Suspended })
 	case c.AddStream != nil:
 		b.Streams = append(slices.DeleteFunc(slices.Clone(b.Streams), func(s Stream) bool {
 			return s.Participant == c.AddStream.Participant || r.byID[s.Participant] == nil
@@ -169,6 +184,13 @@ func (r *Room) ChangeBroadcast(_ time.Time, c BroadcastChange) ([]Event, error) 
 		return nil, nil
 	}
 	return r.changed(), nil
+}
+
+func (b *Broadcast) changeLink(change func(*BroadcastKey)) {
+	if i := slices.IndexFunc(b.Keys, BroadcastKey.IsLink); i >= 0 {
+		b.Keys = slices.Clone(b.Keys)
+		change(&b.Keys[i])
+	}
 }
 
 // broadcastStatus is what participants see. Nobody can listen to an encrypted room, even if it has a link.

@@ -96,10 +96,8 @@ func newRooms(b *base, users userArea, hooks webhooks, speech speechArea) roomAr
 // policyOf implements [live.Config.Policy].
 func (back *backlinks) policyOf(name string) live.Policy {
 	policy := back.catalog.get().Policy(name)
-	if policy.Persistent {
-		link := back.listenLink.get()(name)
-		policy.ListenLink, policy.ShowSpeakers = link.Public, link.ShowSpeakers
-	}
+	link, suspended := back.listenLink.get()(name)
+	policy.ListenLink, policy.ShowSpeakers, policy.SuspendedLink = link.Public, link.ShowSpeakers, suspended
 	return policy
 }
 

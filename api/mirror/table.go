@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"reflect"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -79,6 +80,13 @@ func (t *Table[R]) Get(key string) (row R, found bool) {
 	defer t.mu.RUnlock()
 	row, found = t.rows[key]
 	return row, found
+}
+
+// Rows returns all rows, in no order.
+func (t *Table[R]) Rows() []R {
+	t.mu.RLock()
+	defer t.mu.RUnlock()
+	return slices.Collect(maps.Values(t.rows))
 }
 
 // Loaded reports whether the table has been read from the database or a peer.

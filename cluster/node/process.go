@@ -4,6 +4,7 @@ package node
 import (
 	"cmp"
 	"net/netip"
+	"slices"
 )
 
 // Process identifies one incarnation of a node; the boot ID changes on restart. It is sent between nodes as JSON.
@@ -26,12 +27,18 @@ type Capability int
 
 // The history of capabilities. Nodes up to v0.1.0 announce none, which reads as 0.
 const (
-	// Merging nodes hold standby replicas, and merge partitioned rooms by their stamps (v0.2.0).
+	// Merging nodes hold standby replicas, and merge partitioned rooms by their stamps. They also know paused and
+	// suspended listen links, and idle caption demands (v0.2.0).
 	Merging Capability = iota + 1
 
 	// Current is the capability of this release.
 	Current = Merging
 )
+
+// AllHave reports whether all members have a capability.
+func AllHave(members []Member, c Capability) bool {
+	return !slices.ContainsFunc(members, func(m Member) bool { return m.Capability < c })
+}
 
 // Member is a cluster member: a process and its gossiped metadata.
 type Member struct {

@@ -222,6 +222,25 @@ func (r *liveRoom) configureBroadcast(now room.Broadcast, policy Policy) {
 	if policy.ListenLink && now.StoredSpeakers != policy.ShowSpeakers {
 		r.post(broadcastRequest(room.BroadcastChange{ShowSpeakers: &policy.ShowSpeakers}))
 	}
+	if link, found := room.LinkAmong(now.Keys); found {
+		suspended := link.Secret == policy.SuspendedLink && node.AllHave(r.rooms.nodes.Others(), node.Merging)
+		if suspended != link.Suspended {
+			r.post(broadcastRequest(room.BroadcastChange{Suspended: &suspended}))
+		}
+	}
+}
+
+// ListenLinks returns the listen links of the ephemeral rooms on this node, by room.
+func (rs *Rooms) ListenLinks() map[string]room.BroadcastKey {
+	links := make(map[string]room.BroadcastKey)
+	for name, r := range rs.all() {
+		r.read(func(state *replica.Replica) {
+			if link, found := room.LinkAmong(state.Room().Broadcast().Keys); found {
+				links[name] = link
+			}
+		})
+	}
+	return links
 }
 
 // PublicSpeakers returns the unmuted participants with these IDs, in join order. It returns false unless the local

@@ -15,6 +15,8 @@ type Policy struct {
 	Rules room.Rules
 	// ListenLink is set if a persistent room has a public listen link, and ShowSpeakers if that names who is speaking.
 	ListenLink, ShowSpeakers bool
+	// SuspendedLink is the secret of the room's listen link while that is suspended.
+	SuspendedLink string
 }
 
 // policy returns a room's effective settings and the policy they derive from.

@@ -229,5 +229,7 @@ func (w writer) broadcast(c *Command, _ *Outcome) {
 		}
 	case b.ShowSpeakers != nil:
 		w.room(speakersKey)
+	case b.Paused != nil:
+		w.room(pausedKey)
 	}
 }

@@ -254,8 +254,8 @@ func (m *merger) broadcast(own room.Snapshot) {
 			case stamps[revokedPrefix+k.ID] > side.Stamps.Room[addedPrefix+k.ID] || stamps[revokedPrefix+k.Secret] > 0:
 			case i < 0:
 				out.Broadcast.Keys = append(out.Broadcast.Keys, k)
-			case m.b.Stamps.Room[speakersKey] > m.a.Stamps.Room[speakersKey]:
-				keys[i].ShowSpeakers = k.ShowSpeakers
+			default:
+				m.link(&keys[i], k)
 			}
 		}
 		for _, s := range side.Model.Broadcast.Streams {
@@ -263,6 +263,18 @@ func (m *merger) broadcast(own room.Snapshot) {
 				out.Broadcast.Streams = append(out.Broadcast.Streams, s)
 			}
 		}
+	}
+}
+
+// link merges the settings of b's listen link into a's. If the two differ, a pause of either holds.
+func (m *merger) link(a *room.BroadcastKey, b room.BroadcastKey) {
+	if m.b.Stamps.Room[speakersKey] > m.a.Stamps.Room[speakersKey] {
+		a.ShowSpeakers = b.ShowSpeakers
+	}
+	if a.Secret != b.Secret {
+		a.Paused = a.Paused || b.Paused
+	} else if m.b.Stamps.Room[pausedKey] > m.a.Stamps.Room[pausedKey] {
+		a.Paused = b.Paused
 	}
 }
 

@@ -188,3 +188,22 @@ func TestStampsAreBounded(t *testing.T) {
 	assert.Less(t, max(len(stamps.Users), len(stamps.Room)), 600)
 	assert.NotNil(t, w.DepartureOf(process(2999).Name))
 }
+
+func TestMergeKeepsTheLaterPause(t *testing.T) {
+	change := func(w *world, c room.BroadcastChange) {
+		w.now = w.now.Add(time.Second)
+		w.must(t, replica.Command{Kind: replica.Broadcast, Broadcast: &c})
+	}
+	for _, paused := range []bool{true, false} {
+		left := newWorld()
+		left.must(t, join("ana", "ana", process(0)))
+		change(left, room.BroadcastChange{AddKey: &room.BroadcastKey{ID: room.ListenLinkID, Secret: "s", Paused: !paused}})
+		right := &world{Replica: left.Clone(), epoch: 2, now: left.now}
+		change(right, room.BroadcastChange{Paused: &paused})
+		for _, merged := range []replica.Snapshot{
+			merge(left.Snapshot(), right.Snapshot()), merge(right.Snapshot(), left.Snapshot()),
+		} {
+			assert.Equal(t, paused, merged.Model.Broadcast.Keys[0].Paused)
+		}
+	}
+}

@@ -36,6 +36,7 @@ const (
 	qualityKey     = "quality"
 	speechKey      = "speech"
 	speakersKey    = "speakers"
+	pausedKey      = "paused"
 	severedKey     = "severed" // a node with a replica was lost, and may continue the room by itself
 	unbannedPrefix = "unbanned:"
 	stoppedPrefix  = "stopped:"

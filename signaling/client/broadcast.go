@@ -29,6 +29,12 @@ func (c *Client) ShowSpeakers(ctx context.Context, room string, show bool) (Broa
 	return invoke[BroadcastSettings](ctx, c, "set_listen_link", params)
 }
 
+// PauseListenLink switches a room's public listen link on, and pauses or resumes it. A paused link keeps its token, but
+// carries nothing.
+func (c *Client) PauseListenLink(ctx context.Context, room string, paused bool) (BroadcastSettings, error) {
+	return invoke[BroadcastSettings](ctx, c, "set_listen_link", object{"room": room, "enabled": true, "paused": paused})
+}
+
 // RemoveListener disconnects a user who listens from outside with their own token, and optionally bans them from the
 // room.
 func (c *Client) RemoveListener(ctx context.Context, room, user string, ban bool) error {

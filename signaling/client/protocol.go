@@ -142,6 +142,8 @@ type BroadcastSettings struct {
 	// The link does not work, because its creator could not create it now or has changed their password. Switching it
 	// on replaces it.
 	ListenSuspended bool `json:"listenSuspended"`
+	// The link is paused: it stays valid, but carries nothing, and its page waits.
+	ListenPaused bool `json:"listenPaused"`
 	// Who listens from outside with their own token, oldest first; up to 1,000. Absent if nobody does.
 	Listeners []BroadcastListener `json:"listeners"`
 	// The listen page names who is speaking.
@@ -158,7 +160,7 @@ type BroadcastSettings struct {
 type BroadcastStatus struct {
 	// The number of players that get the room's mix, by WHEP or the listen link.
 	Listeners int `json:"listeners"`
-	// The public listen link is on.
+	// The public listen link is on, and neither paused nor suspended.
 	Public bool `json:"public"`
 	// The link's page names who is speaking.
 	ShowSpeakers bool `json:"showSpeakers"`

@@ -58,7 +58,7 @@ func auditRules() map[string][]auditRule {
 		"create_stream_key": {{action: "link.stream_key_created", details: "name", inRoom: true}},
 		"revoke_stream_key": {{action: "link.stream_key_revoked", inRoom: true}},
 		"set_listen_link": {
-			{action: "link.listen_link_on", when: "enabled", details: "showSpeakers", inRoom: true},
+			{action: "link.listen_link_on", when: "enabled", details: "showSpeakers paused", inRoom: true},
 			{action: "link.listen_link_off", inRoom: true},
 		},
 

@@ -2,9 +2,9 @@ package broadcast
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"net/netip"
-	"slices"
 	"strings"
 
 	"hubbub/api/caller"
@@ -19,6 +19,9 @@ import (
 
 // streamUserPrefix followed by a stream key's ID is the user ID of its participant.
 const streamUserPrefix = identity.StreamPrefix
+
+// errPaused refuses a credential that would be admitted if the listen link were not paused.
+var errPaused = wire.Forbidden("the broadcast is paused")
 
 // credential is what a request presents. Its token is never logged.
 type credential struct {
@@ -39,6 +42,8 @@ type grant struct {
 	issuer policy.Issuer     // of the key
 	// lastDismissal is [dismissals.latest] from before the credential was admitted.
 	lastDismissal uint64
+	// paused means that it depends on a paused listen link, and gets only the status.
+	paused bool
 }
 
 // credentialOf reads the Authorization header, or else the query parameter for players that cannot set one. Cookies are
@@ -65,6 +70,9 @@ func (g grant) viewer() caller.Viewer { return caller.Viewer{Identity: g.who, Ne
 func (s *Service) admit(r *http.Request, publishes bool) (g grant, err error) {
 	err = caller.AdmitBy(r, func(_ caller.Guard, action policy.Action) (err error) {
 		g, err = s.authorize(r.Context(), s.credentialOf(r, publishes), action)
+		if g.paused = errors.Is(err, errPaused); g.paused && !publishes {
+			return nil
+		}
 		return err
 	})
 	return g, err
@@ -78,8 +86,11 @@ func (s *Service) authorize(ctx context.Context, c credential, action policy.Act
 		return g, err
 	}
 	if c.isKey() || c.isLink() {
-		if err := s.cfg.Grants.Check(g.key, policy.Broadcast); err != nil || c.isLink() {
+		if err := s.cfg.Grants.Check(g.key, policy.Broadcast); err != nil {
 			return g, err
+		}
+		if c.isLink() {
+			return g, unlessPaused(g.paused)
 		}
 		if err := s.cfg.CheckBan(g.who); err != nil {
 			return g, err
@@ -93,10 +104,17 @@ func (s *Service) authorize(ctx context.Context, c credential, action policy.Act
 	if err := s.check(g, action); err != nil {
 		return g, err
 	}
-	if action == policy.Listen && !s.isInvitedToListen(ctx, g) {
-		return g, wire.Forbidden("an account can listen from outside only while the room's listen link is on")
+	if action == policy.Listen {
+		return g, s.checkInvitedToListen(ctx, g)
 	}
 	return g, nil
+}
+
+func unlessPaused(paused bool) error {
+	if paused {
+		return errPaused
+	}
+	return nil
 }
 
 // authenticate finds a credential's user or issuer.
@@ -121,7 +139,7 @@ func (s *Service) authenticate(ctx context.Context, c credential) (g grant, err 
 		return g, err
 	}
 	key, err := s.keys.find(ctx, c.room, c.token)
-	g.key = grantOf(key, c.room)
+	g.key, g.paused = grantOf(key, c.room), key.Paused
 	if g.issuer = s.cfg.Grants.IssuerOf(g.key); err == nil && c.isKey() {
 		g.who = identity.Identity{
 			User: identity.User{ID: streamUserPrefix + key.ID, Name: key.Name}, Named: true,
@@ -135,19 +153,21 @@ func (s *Service) check(g grant, action policy.Action) error {
 	return s.cfg.Access.Check(g.viewer(), nil, action, caller.Target{Room: g.room})
 }
 
-// isInvitedToListen reports whether the operator or a host has let a token's user listen from outside.
-func (s *Service) isInvitedToListen(ctx context.Context, g grant) bool {
+// checkInvitedToListen returns an error unless the operator or a host has let a token's user listen from outside.
+func (s *Service) checkInvitedToListen(ctx context.Context, g grant) error {
 	if s.check(g, policy.ListenAsProgram) == nil || s.check(g, policy.ListenAsHost) == nil {
-		return true
+		return nil
 	}
 	// Only an ephemeral room itself knows its hosts. A persistent room also shows those whose role is suspended.
 	if _, persistent := s.cfg.Catalog.Find(g.room); !persistent &&
 		s.cfg.State.FindUser(g.room, g.who.User.ID).Role == room.Host {
-		return true
+		return nil
 	}
 	keys, _ := s.keys.list(ctx, g.room) // privacy fails closed
-	i := slices.IndexFunc(keys, room.BroadcastKey.IsLink)
-	return i >= 0 && s.works(keys[i], g.room)
+	if link, found := room.LinkAmong(keys); found && s.works(link, g.room) {
+		return unlessPaused(link.Paused)
+	}
+	return wire.Forbidden("an account can listen from outside only while the room's listen link is on")
 }
 
 // joinRequest returns how a grant's user joins. A stream never becomes host by being first. A host's stream key may
@@ -161,8 +181,18 @@ func (s *Service) joinRequest(g grant) room.JoinRequest {
 	return j
 }
 
-// admitListener authorizes a new player. A token's user must be able to join the room, even if it is full.
+// admitListener authorizes a new player.
 func (s *Service) admitListener(r *http.Request) (grant, error) {
+	g, err := s.admitSubscriber(r)
+	if err == nil && g.paused {
+		return g, errPaused
+	}
+	return g, err
+}
+
+// admitSubscriber authorizes a request for the status, which outlasts a pause. A token's user must be able to join the
+// room, even if it is full.
+func (s *Service) admitSubscriber(r *http.Request) (grant, error) {
 	g, err := s.admit(r, false)
 	if err != nil {
 		return g, err
@@ -200,13 +230,19 @@ func (s *Service) recheck(ctx context.Context, g grant) error {
 	if err == nil && !g.publishes && !g.isLink() && s.isLocked(g.room) {
 		err = s.preview(ctx, g)
 	}
-	if err == nil {
-		return nil
-	}
-	if code := objects.ErrorOf(err).Code; code != http.StatusUnauthorized && code != http.StatusForbidden {
+	if !isRefusal(err) {
 		return nil
 	}
 	return err
+}
+
+// isRefusal distinguishes a lack of permission from an outage.
+func isRefusal(err error) bool {
+	if err == nil {
+		return false
+	}
+	code := objects.ErrorOf(err).Code
+	return code == http.StatusUnauthorized || code == http.StatusForbidden
 }
 
 // isLocked reports whether this node knows a room to be locked. It does not block.

@@ -14,6 +14,7 @@ import (
 	"net/http"
 	"net/netip"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"hubbub/api/caller"
@@ -85,6 +86,7 @@ type Service struct {
 	journal *accesslog.Logger
 
 	dismissed dismissals
+	suspended atomic.Pointer[map[string]string] // the secrets of suspended listen links, by room
 
 	requests                  *quota.NetworkLimiter
 	firstReaders              *quota.Limiter[roomNetwork]
@@ -115,12 +117,14 @@ func New(ctx context.Context, cfg Config) *Service {
 		stations:     make(map[string]*station),
 	}
 	s.ctx, s.cancel = context.WithCancel(ctx)
+	s.suspended.Store(new(map[string]string))
 	s.keys = newKeyStore(s.ctx, &s.cfg)
 	rpc.Handle(cfg.Nodes, kindSession, s.serveSession)
 	rpc.Handle(cfg.Nodes, kindListeners, s.serveListeners)
 	rpc.Handle(cfg.Nodes, kindRemoveListeners, s.serveRemoval)
 	rpc.Handle(cfg.Nodes, kindUnmute, s.serveUnmute)
 	rpc.Handle(cfg.Nodes, kindHealth, s.serveHealth)
+	cfg.Tasks.Loop(s.ctx, func() { task.Every(s.ctx, recheckInterval, s.checkLinks) })
 	return s
 }
 
@@ -133,9 +137,6 @@ func (s *Service) Close() {
 	s.running.Wait()
 }
 
-// ListenLink describes a persistent room's public listen link, without its listeners. It does not block.
-func (s *Service) ListenLink(name string) room.BroadcastStatus { return s.keys.storedLink(name) }
-
 // stationOf returns a room's station on this node, or nil.
 func (s *Service) stationOf(name string) *station {
 	s.mu.Lock()
@@ -145,7 +146,7 @@ func (s *Service) stationOf(name string) *station {
 
 // Waiting returns the status of a room without participants: its link, and the players that wait on this node.
 func (s *Service) Waiting(name string) room.BroadcastStatus {
-	status := s.ListenLink(name)
+	status, _ := s.ListenLink(name)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if st := s.stations[name]; st != nil {

@@ -66,6 +66,8 @@ type Rooms interface {
 	OpenAudience(name string, listeners int, opener quota.Key) (*live.Audience, error)
 	// Configure reapplies a room's policy, which includes [Service.ListenLink]. It does not wait for other nodes.
 	Configure(name string)
+	// ListenLinks returns the links of the ephemeral rooms on this node, by room. It takes each room's lock.
+	ListenLinks() map[string]room.BroadcastKey
 	// ApplyOverride applies a decision about a user, present or not, and reports whether this node owns the room.
 	ApplyOverride(name string, override room.RoleOverride) (owned bool)
 }

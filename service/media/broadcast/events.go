@@ -5,10 +5,12 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"maps"
 	"net/http"
 	"net/netip"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"hubbub/internal/quota"
@@ -25,8 +27,9 @@ const (
 // showStatus is what the listen page displays.
 type showStatus struct {
 	Title        string    `json:"title"`
-	Live         bool      `json:"live"`            // the room has participants
-	Video        string    `json:"video,omitempty"` // the codec of the video that this node's WHEP players get
+	Live         bool      `json:"live"`             // the room has participants
+	Paused       bool      `json:"paused,omitempty"` // the listen link is paused; only the title is disclosed
+	Video        string    `json:"video,omitempty"`  // the codec of the video that this node's WHEP players get
 	ShowSpeakers bool      `json:"showSpeakers,omitempty"`
 	Speakers     []speaker `json:"speakers,omitempty"`
 	Transcribes  bool      `json:"transcribes,omitempty"` // the server has a speech-to-text service
@@ -54,21 +57,23 @@ type statusFeed struct {
 type subscriber struct {
 	grant
 
+	waits   atomic.Bool // for the end of a pause
 	changed chan struct{}
 	cancel  context.CancelFunc
 }
 
 // events streams what the listen page displays as server-sent events, each a JSON object: the room's `title`, whether
 // it is `live`, the codec of its `video`, and with `showSpeakers` its `speakers`. Subscribers do not count as
-// listeners. The stream ends when the token is revoked or expires.
+// listeners. While the listen link is paused, it has only `title` and `paused`. The stream ends when the token is revoked or expires.
 func (s *Service) events(w http.ResponseWriter, r *http.Request) error {
-	g, err := s.admitListener(r)
+	g, err := s.admitSubscriber(r)
 	if err != nil {
 		return err
 	}
 	ctx, cancel := context.WithCancel(r.Context())
 	defer cancel()
 	sub := &subscriber{grant: g, changed: make(chan struct{}, 1), cancel: cancel}
+	sub.waits.Store(g.paused)
 	feed, err := s.subscribe(sub)
 	if err != nil {
 		return err
@@ -93,6 +98,9 @@ func (s *Service) events(w http.ResponseWriter, r *http.Request) error {
 		s.mu.Lock()
 		event := feed.event
 		s.mu.Unlock()
+		if sub.waits.Load() {
+			event = eventOf(showStatus{Title: s.titleOf(g.room), Paused: true})
+		}
 		if _, err := out.Write(event); err != nil || http.NewResponseController(w).Flush() != nil {
 			return nil // the client has gone
 		}
@@ -157,12 +165,13 @@ func (s *Service) runFeed(feed *statusFeed) {
 	}
 }
 
-// recheckSubscribers disconnects those whose grants have been revoked. It checks the listen link once for all.
+// recheckSubscribers disconnects those whose grants have been revoked, and has those of a paused link wait. It checks
+// the listen link once for all.
 func (s *Service) recheckSubscribers(feed *statusFeed) {
 	s.mu.Lock()
 	all := slices.Collect(maps.Keys(feed.subscribers))
 	s.mu.Unlock()
-	revoked := make(map[credential]bool)
+	refusals := make(map[credential]error)
 	for _, sub := range all {
 		if s.checkTenure(sub.grant) != nil { // it differs between subscribers with one credential
 			sub.cancel()
@@ -172,11 +181,13 @@ func (s *Service) recheckSubscribers(feed *statusFeed) {
 		if c.isLink() {
 			c.network = netip.Prefix{}
 		}
-		if _, checked := revoked[c]; !checked {
-			revoked[c] = s.recheck(feed.ctx, sub.grant) != nil
+		if _, checked := refusals[c]; !checked {
+			refusals[c] = s.recheck(feed.ctx, sub.grant)
 		}
-		if revoked[c] {
+		if paused := errors.Is(refusals[c], errPaused); refusals[c] != nil && !paused {
 			sub.cancel()
+		} else if sub.waits.Swap(paused) != paused {
+			task.Wake(sub.changed)
 		}
 	}
 }
@@ -205,16 +216,23 @@ func (s *Service) statusOf(name string, live bool) showStatus {
 	return status
 }
 
-func (s *Service) publishStatus(feed *statusFeed, status showStatus) {
+func eventOf(status showStatus) []byte {
 	data, _ := json.Marshal(status) // it has only strings and booleans
-	event := slices.Concat([]byte("data: "), data, []byte("\n\n"))
+	return slices.Concat([]byte("data: "), data, []byte("\n\n"))
+}
+
+func (s *Service) publishStatus(feed *statusFeed, status showStatus) {
+	event := eventOf(status)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if bytes.Equal(event, feed.event) {
 		return
 	}
+	first := feed.event == nil
 	feed.event = event
 	for sub := range feed.subscribers {
-		task.Wake(sub.changed)
+		if first || !sub.waits.Load() { // even the timing of events would show who speaks when
+			task.Wake(sub.changed)
+		}
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"crypto/subtle"
 	"encoding/hex"
 	"errors"
-	"slices"
 	"strings"
 
 	"hubbub/api/caller"
@@ -53,24 +52,11 @@ func (ks *keyStore) read(ctx context.Context, _ int64) (batch mirror.Batch[keydb
 // changed updates the open rooms whose link has changed.
 func (ks *keyStore) changed(changes []mirror.Change[keydb.Keys]) {
 	for _, c := range changes {
-		if linkAmong(c.Before.All) != linkAmong(c.After.All) {
+		before, _ := room.LinkAmong(c.Before.All)
+		if after, _ := room.LinkAmong(c.After.All); before != after {
 			ks.cfg.Rooms.Configure(cmp.Or(c.Before.Name, c.After.Name))
 		}
 	}
-}
-
-// linkAmong describes the listen link among a persistent room's keys.
-func linkAmong(keys []room.BroadcastKey) room.BroadcastStatus {
-	i := slices.IndexFunc(keys, room.BroadcastKey.IsLink)
-	return room.BroadcastStatus{Public: i >= 0, ShowSpeakers: i >= 0 && keys[i].ShowSpeakers}
-}
-
-func (ks *keyStore) storedLink(name string) room.BroadcastStatus {
-	r, persistent := ks.cfg.Catalog.Find(name)
-	if stored, _ := ks.stored.Get(name); persistent && stored.Room == r.Key {
-		return linkAmong(stored.All)
-	}
-	return room.BroadcastStatus{}
 }
 
 // list returns a room's keys. Do not modify them.
@@ -104,6 +90,8 @@ func (ks *keyStore) change(ctx context.Context, name string, seat caller.Seat, c
 			return keydb.Add(ctx, q, r.Key, *c.AddKey)
 		case c.ShowSpeakers != nil:
 			return keydb.ShowSpeakers(ctx, q, r.Key, *c.ShowSpeakers)
+		case c.Paused != nil:
+			return keydb.Pause(ctx, q, r.Key, *c.Paused)
 		}
 		return keydb.Remove(ctx, q, r.Key, c.RemoveKey)
 	})

@@ -1,6 +1,7 @@
 package broadcast
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -8,6 +9,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
+	"hubbub/cluster/node"
 	"hubbub/internal/policy"
 	"hubbub/room"
 )
@@ -44,6 +46,8 @@ type settingsResult struct {
 	// The link does not work, because its creator could not create it now or has changed their password. Switching it
 	// on replaces it.
 	ListenSuspended bool `json:"listenSuspended,omitempty"`
+	// The link is paused: it stays valid, but carries nothing, and its page waits.
+	ListenPaused bool `json:"listenPaused,omitempty"`
 	// Who listens from outside with their own token, oldest first; up to 1,000. Absent if nobody does.
 	Listeners []listenerObject `json:"listeners,omitempty"`
 	// The listen page names who is speaking.
@@ -71,7 +75,7 @@ func (s *Service) settingsOf(ctx context.Context, c caller.Caller, name string) 
 	for _, k := range keys {
 		if k.IsLink() {
 			result.ListenToken, result.ListenSuspended = k.Secret, !s.works(k, name)
-			result.ShowSpeakers = k.ShowSpeakers
+			result.ShowSpeakers, result.ListenPaused = k.ShowSpeakers, k.Paused
 		} else {
 			result.StreamKeys = append(result.StreamKeys, s.streamKeyOf(k, name))
 		}
@@ -203,6 +207,9 @@ type setListenLinkParams struct {
 	Enabled bool `json:"enabled"`
 	// Whether the listen page names who is speaking. If absent, it stays as it is; a new link names nobody.
 	ShowSpeakers *bool `json:"showSpeakers,omitempty"`
+	// With `enabled`, true disconnects the link's listeners but keeps its token, and false resumes. If absent, it stays as
+	// it is, also when a suspended link is replaced.
+	Paused *bool `json:"paused,omitempty"`
 }
 
 // Escalation implements [caller.Escalating].
@@ -213,8 +220,8 @@ func (in setListenLinkParams) Escalation(caller.Caller) policy.Action {
 	return ""
 }
 
-// setListenLink switches the room's public listen link on or off, and notifies all participants. The link works while
-// its creator could create it, and until they change their password.
+// setListenLink switches the room's public listen link on or off, or pauses it, and notifies all participants. The link
+// works while its creator could create it, and until they change their password.
 func (s *Service) setListenLink(
 	ctx context.Context, c caller.Caller, in setListenLinkParams,
 ) (caller.Continuation, error) {
@@ -231,35 +238,43 @@ func (s *Service) setListenLink(
 			return nil, err
 		}
 		s.journal.Write(c.QuotaKey.Network, "listen link changed", "room", in.Room, "by", c.User.ID,
-			"enabled", in.Enabled)
+			"enabled", in.Enabled, "paused", in.Paused != nil && *in.Paused)
 		return s.settingsOf(ctx, c, in.Room)
 	}, nil
 }
 
-// enableLink gives a room a listen link, unless it has one that works, and sets whether that shows the speakers.
+// enableLink gives a room a listen link, unless it has one that works, and applies the link's settings.
 func (s *Service) enableLink(ctx context.Context, c caller.Caller, in setListenLinkParams) error {
 	keys, err := s.keys.list(ctx, in.Room)
 	if err != nil {
 		return err
 	}
-	i := slices.IndexFunc(keys, room.BroadcastKey.IsLink)
-	works := i >= 0 && s.works(keys[i], in.Room)
-	changesSpeakers := in.ShowSpeakers != nil && *in.ShowSpeakers != (works && keys[i].ShowSpeakers)
+	link, found := room.LinkAmong(keys)
+	works := found && s.works(link, in.Room)
+	changesSpeakers := in.ShowSpeakers != nil && *in.ShowSpeakers != (works && link.ShowSpeakers)
 	if changesSpeakers && *in.ShowSpeakers && !s.allNodesServe(ctx, kindHealth) {
 		return wire.Unavailable("speakers cannot be shown while a node is unreachable or of an earlier release")
 	}
-	if i >= 0 && !works {
-		err = s.keys.change(ctx, in.Room, c.Seat, room.BroadcastChange{RemoveKey: room.ListenLinkID})
+	paused := *cmp.Or(in.Paused, &link.Paused)
+	if paused && !link.Paused && !node.AllHave(s.cfg.Nodes.Others(), node.Merging) {
+		return wire.Unavailable("a link cannot be paused while a node is of an earlier release: switch it off instead")
 	}
+	change := func(wanted bool, change room.BroadcastChange) {
+		if wanted && err == nil {
+			err = s.keys.change(ctx, in.Room, c.Seat, change)
+		}
+	}
+	change(found && !works, room.BroadcastChange{RemoveKey: room.ListenLinkID})
 	// Adding has no effect on a link that exists, but covers one that this node has yet to see removed.
-	if err == nil && (!works || !changesSpeakers) {
+	if err == nil && (!works || !changesSpeakers && in.Paused == nil) {
 		err = s.addKey(ctx, c, in.Room, room.BroadcastKey{
 			ID: room.ListenLinkID, Secret: listenLinkPrefix + identity.NewID(), CreatedAt: time.Now(),
-			Issuer: c.ActingFor(in.Room),
+			Issuer: c.ActingFor(in.Room), Paused: paused,
 		})
 	}
-	if err == nil && changesSpeakers {
-		err = s.keys.change(ctx, in.Room, c.Seat, room.BroadcastChange{ShowSpeakers: in.ShowSpeakers})
-	}
+	// Pausing comes first and resuming last, so that listeners never get more than the caller has allowed.
+	change(in.Paused != nil && paused, room.BroadcastChange{Paused: in.Paused})
+	change(changesSpeakers, room.BroadcastChange{ShowSpeakers: in.ShowSpeakers})
+	change(in.Paused != nil && !paused, room.BroadcastChange{Paused: in.Paused})
 	return err
 }

@@ -102,8 +102,10 @@ func TestKeysAndLinksHaveTheRightsOfTheirIssuer(t *testing.T) {
 				assert.Equal(t, http.StatusForbidden, get(t, s.Endpoint, tea, link).status)
 				settings := broadcastSettings(c.owner)
 				assert.True(t, settings.StreamKeys[0].Suspended && settings.ListenSuspended)
+				wantBroadcastStatus(c.owner, client.BroadcastStatus{})
 
 				tc.lift(c, host)
+				wantBroadcastStatus(c.owner, client.BroadcastStatus{Public: true})
 				assert.Equal(t, http.StatusUnsupportedMediaType, streamStatus(t, s.Endpoint, key.Token))
 				assert.Equal(t, http.StatusOK, get(t, s.Endpoint, tea, link).status)
 			})

@@ -29,6 +29,7 @@ import (
 type showStatus struct {
 	Title, Video       string
 	Live, ShowSpeakers bool
+	Paused             bool
 	Speakers           []struct{ Name string }
 }
 

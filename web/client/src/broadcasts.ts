@@ -42,6 +42,11 @@ export class Broadcasts {
     return this.#request("set_listen_link", { room, enabled: true, showSpeakers }, once);
   }
 
+  /** A paused link keeps its token but carries nothing, and its page waits. It switches the link on if that is off. */
+  pauseListenLink(room: string, paused: boolean): Promise<BroadcastSettings> {
+    return this.#request("set_listen_link", { room, enabled: true, paused }, once);
+  }
+
   /** Disconnects a user who listens with their own token. Without `ban`, their player may connect again. */
   async removeListener(room: string, user: string, ban = false): Promise<void> {
     await this.#request("remove_listener", { room, user, ...(ban && { ban }) }, once);

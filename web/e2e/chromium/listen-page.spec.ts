@@ -6,7 +6,7 @@ import { createListenLink } from "../src/listen-link.ts";
 import { Proxy } from "../src/proxy.ts";
 import { Site } from "../src/site.ts";
 
-test("the listen page plays, shows a later video and the speakers, and ends with the link", async ({
+test("the listen page plays, shows a later video and the speakers, waits out a pause, and ends with the link", async ({
   person,
   room,
 }) => {
@@ -34,8 +34,16 @@ test("the listen page plays, shows a later video and the speakers, and ends with
   await expect(ada.get("room-broadcast")).toContainText("0 listening");
   await cem.page.keyboard.press("k");
   await expect(cem.get("listen-status")).toHaveText("Live");
-  cem.watch.allow(/status of 40[14]/);
+  cem.watch.allow(/status of 40[134]/);
   await createListenLink(ada);
+  await ada.get("pause-link-switch").check();
+  await expect(cem.get("listen-status")).toContainText("Waiting");
+  await expectToHear(cem, []);
+  await expect(cem.get("listen-video")).toBeHidden();
+  await expect(ada.get("room-broadcast")).toHaveCount(0);
+  await ada.get("pause-link-switch").uncheck();
+  await expectToHear(cem, [ada.tone]);
+
   await ada.get("listen-link-switch").uncheck();
   await expect(cem.get("listen-status")).toContainText("revoked");
   await expectToHear(cem, []);
@@ -91,8 +99,10 @@ test.describe("with access tokens", () => {
 
   test("a host in a timeout ends the broadcast", async ({ person, room, server }) => {
     const ada = await person("Ada", { token: accessToken("ada", "Ada", "host") });
+    const ben = await person("Ben", { token: accessToken("ben", "Ben", "host") });
     await ada.enter(room);
-    await createListenLink(ada);
+    await ben.enter(room);
+    await createListenLink(ben); // the timeout would suspend a link of her own
     await fetch(`${server.url}/v1/rpc`, {
       method: "POST",
       headers: { Authorization: `Basic ${btoa(key)}`, "Content-Type": "application/json" },

@@ -34,7 +34,7 @@ func (k Keys) Key() string { return k.Name }
 
 func read(ctx context.Context, from storage.Reader, condition string, args ...any) ([]Keys, error) {
 	var all []Keys
-	query := `SELECT r.name, k.room, k.id, k.name, k.secret, k.created_at, k.issuer, k.show_speakers
+	query := `SELECT r.name, k.room, k.id, k.name, k.secret, k.created_at, k.issuer, k.show_speakers, k.paused
 		FROM broadcast_keys k JOIN rooms r ON r.key = k.room
 		WHERE r.removed_at = 0 ` + condition + ` ORDER BY r.name, k.created_at, k.id`
 	err := storage.Each(ctx, from, query, args, func(scan func(...any) error) error {
@@ -42,7 +42,7 @@ func read(ctx context.Context, from storage.Reader, condition string, args ...an
 		var roomKey int64
 		var k room.BroadcastKey
 		err := scan(&name, &roomKey, &k.ID, &k.Name, &k.Secret, storage.Time(&k.CreatedAt),
-			storage.OptionalJSON(&k.Issuer), &k.ShowSpeakers)
+			storage.OptionalJSON(&k.Issuer), &k.ShowSpeakers, &k.Paused)
 		if len(all) == 0 || all[len(all)-1].Room != roomKey {
 			all = append(all, Keys{Name: name, Room: roomKey})
 		}
@@ -81,8 +81,8 @@ func Add(ctx context.Context, q storage.Querier, roomKey int64, k room.Broadcast
 	}
 	if _, err := q.ExecContext(
 		ctx,
-		`INSERT INTO broadcast_keys (room, id, name, secret, created_at, issuer_user, issuer)
-		VALUES ($1, $2, $3, $4, $5, $6, $7) ON CONFLICT DO NOTHING`,
+		`INSERT INTO broadcast_keys (room, id, name, secret, created_at, issuer_user, issuer, paused)
+		VALUES ($1, $2, $3, $4, $5, $6, $7, $8) ON CONFLICT DO NOTHING`,
 		roomKey,
 		k.ID,
 		k.Name,
@@ -90,6 +90,7 @@ func Add(ctx context.Context, q storage.Querier, roomKey int64, k room.Broadcast
 		k.CreatedAt.UnixMilli(),
 		k.Issuer.User,
 		string(issuer),
+		k.Paused,
 	); err != nil {
 		return fmt.Errorf("add broadcast key: %w", err)
 	}
@@ -106,20 +107,31 @@ func Remove(ctx context.Context, q storage.Querier, roomKey int64, id string) er
 
 // ShowSpeakers sets whether a room's listen link, if it has one, shows who is speaking.
 func ShowSpeakers(ctx context.Context, q storage.Querier, roomKey int64, show bool) error {
+	return setOnLink(ctx, q, roomKey, "show_speakers", show)
+}
+
+// Pause pauses or resumes a room's listen link, if it has one.
+func Pause(ctx context.Context, q storage.Querier, roomKey int64, paused bool) error {
+	return setOnLink(ctx, q, roomKey, "paused", paused)
+}
+
+func setOnLink(ctx context.Context, q storage.Querier, roomKey int64, column string, value bool) error {
 	if _, err := q.ExecContext(
-		ctx, `UPDATE broadcast_keys SET show_speakers = $1 WHERE room = $2 AND id = $3`,
-		show, roomKey, room.ListenLinkID,
+		ctx, `UPDATE broadcast_keys SET `+column+` = $1 WHERE room = $2 AND id = $3`,
+		value, roomKey, room.ListenLinkID,
 	); err != nil {
 		return fmt.Errorf("change the listen link: %w", err)
 	}
 	return nil
 }
 
-// Withdraw deletes the key with a secret, if it exists, or only has it hide who is speaking.
-func Withdraw(ctx context.Context, q storage.Querier, secret string, onlySpeakers bool) error {
+// Withdraw deletes the key with a secret, if it exists, or only has it hide who is speaking, or only pauses it.
+func Withdraw(ctx context.Context, q storage.Querier, secret string, onlySpeakers, onlyPause bool) error {
 	query := `DELETE FROM broadcast_keys WHERE secret = $1`
 	if onlySpeakers {
 		query = `UPDATE broadcast_keys SET show_speakers = FALSE WHERE secret = $1`
+	} else if onlyPause {
+		query = `UPDATE broadcast_keys SET paused = TRUE WHERE secret = $1`
 	}
 	if _, err := q.ExecContext(ctx, query, secret); err != nil {
 		return fmt.Errorf("withdraw broadcast key: %w", err)

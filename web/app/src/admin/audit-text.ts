@@ -44,6 +44,7 @@ function sentenceName({ action, target, room }: AuditEntry, details: Details): s
     case "link.created":
       return as(details["kind"]);
     case "link.listen_link_on":
+      if (typeof details["paused"] === "boolean") return as(details["paused"] ? "paused" : "resumed");
       return as(typeof details["showSpeakers"] === "boolean" && (details["showSpeakers"] ? "named" : "unnamed"));
     case "server.group_changed":
       return as(isFilled(add) ? "add" : isFilled(remove) && "remove");

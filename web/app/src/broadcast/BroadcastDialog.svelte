@@ -63,6 +63,11 @@
     input.checked = settings?.listenToken !== undefined;
   }
 
+  async function switchPause({ currentTarget: input }: { currentTarget: HTMLInputElement }) {
+    await run((api) => api.pauseListenLink(roomInfo.name, input.checked));
+    input.checked = settings?.listenPaused === true;
+  }
+
   async function switchSpeakers({ currentTarget: input }: { currentTarget: HTMLInputElement }) {
     await run((api) => api.showSpeakers(roomInfo.name, input.checked));
     input.checked = settings?.showSpeakers === true;
@@ -129,6 +134,18 @@
           </button>
         {:else if settings.listenToken}
           {@const link = broadcasts.url("listen", roomInfo.name, settings.listenToken)}
+          <label class="check">
+            <input
+              type="checkbox"
+              role="switch"
+              data-testid="pause-link-switch"
+              aria-describedby="{id}-pause"
+              checked={settings.listenPaused === true}
+              onchange={switchPause}
+            />
+            {words.pause.title}
+          </label>
+          <p id="{id}-pause" class="hint">{words.pause.hint}</p>
           <CopyField label={words.page} value={link} testid="listen-link" />
           <a class="open" href={link} target="_blank" rel="noreferrer">{words.open}</a>
           <CopyField label={words.embed} value={embedCode(link, titles.of(roomInfo.name))} testid="listen-embed" />

@@ -84,7 +84,13 @@ function followVisibility(): void {
 }
 
 captions.onchange = renderCaptions;
-feed.onchange = () => player.update();
+let wasPaused = false;
+feed.onchange = () => {
+  // Captions that were refused during a pause start again with the audio, not at their next retry.
+  if (wasPaused && !feed.status?.paused) captions.close();
+  wasPaused = feed.status?.paused === true;
+  player.update();
+};
 player.onchange = () => {
   if (player.phase !== "revoked") followVisibility();
   render();

@@ -65,7 +65,7 @@ export class Player {
   /** Call it whenever the feed has changed. */
   update(): void {
     const empty = this.#feed.status?.live === false;
-    if (!this.wanted || this.#feed.refusal || (empty && !this.reception)) this.#stop();
+    if (!this.wanted || this.#feed.refusal || this.#feed.status?.paused || (empty && !this.reception)) this.#stop();
     else if (empty) this.#empty ??= setTimeout(() => this.restart(), emptyGraceMs);
     else {
       clearTimeout(this.#empty);

@@ -5,6 +5,8 @@ import { backoff, type Refusal, StatusError } from "./request";
 export interface ShowStatus {
   readonly title: string;
   readonly live: boolean;
+  /** The host has paused the link. */
+  readonly paused?: boolean;
   /** The video's codec, as in SDP. */
   readonly video?: string;
   readonly showSpeakers?: boolean;

@@ -259,6 +259,8 @@ export interface BroadcastSettings {
    * password. Switching it on replaces it.
    */
   readonly listenSuspended?: true;
+  /** The link is paused: it stays valid, but carries nothing, and its page waits. */
+  readonly listenPaused?: true;
   /**
    * Who listens from outside with their own token, oldest first; up to 1,000. Absent if nobody
    * does.
@@ -283,7 +285,7 @@ export interface BroadcastSettings {
 export interface BroadcastStatus {
   /** The number of players that get the room's mix, by WHEP or the listen link. */
   readonly listeners: number;
-  /** The public listen link is on. */
+  /** The public listen link is on, and neither paused nor suspended. */
   readonly public: boolean;
   /** The link's page names who is speaking. */
   readonly showSpeakers?: true;
@@ -4692,8 +4694,8 @@ export interface Methods {
     readonly result: BroadcastSettings;
   };
   /**
-   * Switches the room's public listen link on or off, and notifies all participants. The link works
-   * while its creator could create it, and until they change their password.
+   * Switches the room's public listen link on or off, or pauses it, and notifies all participants.
+   * The link works while its creator could create it, and until they change their password.
    */
   readonly set_listen_link: {
     readonly params: {
@@ -4709,6 +4711,11 @@ export interface Methods {
        * names nobody.
        */
       readonly showSpeakers?: boolean | null;
+      /**
+       * With `enabled`, true disconnects the link's listeners but keeps its token, and false
+       * resumes. If absent, it stays as it is, also when a suspended link is replaced.
+       */
+      readonly paused?: boolean | null;
     };
     readonly result: BroadcastSettings;
   };

@@ -47,6 +47,8 @@ export const audit = {
     "link.listen_link_on": "{actor} turned on the listen link of {room}",
     "link.listen_link_on:named": "{actor} made the listen page of {room} show who is speaking",
     "link.listen_link_on:unnamed": "{actor} made the listen page of {room} hide who is speaking",
+    "link.listen_link_on:paused": "{actor} paused the listen link of {room}",
+    "link.listen_link_on:resumed": "{actor} resumed the listen link of {room}",
     "link.listen_link_off": "{actor} turned off the listen link of {room}",
     "link.dial_in_on": "{actor} set a dial-in PIN for {room}",
     "link.dial_in_off": "{actor} turned off dial-in for {room}",

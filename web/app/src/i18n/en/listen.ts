@@ -3,6 +3,10 @@ export const listen = {
   page: "Link, for browsers and audio players",
   open: "Open the listen page",
   embed: "Embed code, for any website",
+  pause: {
+    title: "Pause broadcast",
+    hint: "The link stays the same, but nobody hears or sees anything through it. The listen page waits until you resume.",
+  },
   speakers: {
     title: "Show who is speaking",
     hint: "The listen page shows the names of the people who are speaking. Everyone in the room is notified. Whispers never show.",

@@ -45,6 +45,8 @@ export const audit: typeof en = {
     "link.listen_link_on": "{actor} 开启了 {room} 的收听链接",
     "link.listen_link_on:named": "{actor} 让 {room} 的收听页面显示发言者",
     "link.listen_link_on:unnamed": "{actor} 让 {room} 的收听页面隐藏发言者",
+    "link.listen_link_on:paused": "{actor} 暂停了 {room} 的收听链接",
+    "link.listen_link_on:resumed": "{actor} 恢复了 {room} 的收听链接",
     "link.listen_link_off": "{actor} 关闭了 {room} 的收听链接",
     "link.dial_in_on": "{actor} 为 {room} 设置了电话拨入 PIN 码",
     "link.dial_in_off": "{actor} 关闭了 {room} 的电话拨入",

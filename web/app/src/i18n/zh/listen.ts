@@ -4,6 +4,10 @@ export const listen: typeof en.listen = {
   page: "链接，适用于浏览器和音频播放器",
   open: "打开收听页面",
   embed: "嵌入代码，适用于任何网站",
+  pause: {
+    title: "暂停直播",
+    hint: "链接保持不变，但无法通过它收听或观看。收听页面会等待，直到您恢复直播。",
+  },
   speakers: {
     title: "显示正在发言的人",
     hint: "收听页面会显示发言者的名字。房间内所有人都会收到提示。悄悄话不会显示。",

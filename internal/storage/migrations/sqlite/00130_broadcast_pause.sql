@@ -1,0 +1,4 @@
+-- +goose Up
+
+-- Whether a listen link is paused: it stays valid, but carries nothing.
+ALTER TABLE broadcast_keys ADD COLUMN paused INTEGER NOT NULL DEFAULT 0;
