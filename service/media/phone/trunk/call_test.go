@@ -141,6 +141,12 @@ func TestOptionsWhileDraining(t *testing.T) {
 	assert.Equal(t, 200, caller.exchange(caller.request("OPTIONS", 101, "")).Status(), "a running call")
 }
 
+func TestSpaceAfterThePortOfViaIsAccepted(t *testing.T) {
+	t.Parallel()
+	c := newClient(t, udp, start(t, fromLoopback()).Address())
+	assert.Equal(t, 200, c.exchange(strings.Replace(c.request("OPTIONS", 1, ""), ";rport", " ;rport", 1)).Status())
+}
+
 func TestProbesOfASilentCall(t *testing.T) {
 	onlyInfo := func(m message) {
 		if m.Is("INFO") {

@@ -22,21 +22,22 @@ const (
 	maxConnections = 256
 )
 
-// admits reports whether a message from a permitted source may reach the library. If not, it may return a response.
-func (a *Agent) admits(from hop, f frame) (ok bool, response []byte) {
+// admit returns a message from a permitted source as the library gets it. If that is nil, it may return a response.
+func (a *Agent) admit(from hop, f frame) (message, response []byte) {
 	isKeepAlive := len(bytes.Trim(f.data, "\r\n\x00 ")) == 0
 	if isKeepAlive || a.messages.Admit(time.Now(), from.address.Addr()) > 0 {
-		return false, nil
+		return nil, nil
 	}
 	defect := tooLarge
 	if !f.tooLarge {
-		defect = defectOf(a.parser, f.data, from.transport != telephony.UDP)
+		message = normalize(f.data)
+		defect = defectOf(a.parser, message, from.transport != telephony.UDP)
 	}
 	if a.trace.log(received, from, f.data, defect); defect == "" {
-		return true, nil
+		return message, nil
 	}
 	a.cfg.Log.Debug("malformed SIP message rejected", "address", from.address, "defect", defect)
-	return false, rejection(f.data, defect)
+	return nil, rejection(f.data, defect)
 }
 
 // permits reports whether an address may send us SIP, and logs some of those that may not.
@@ -81,12 +82,12 @@ func (f *datagramFilter) ReadFrom(buffer []byte) (int, net.Addr, error) {
 		if !f.agent.permits(peer.address.Addr()) {
 			continue
 		}
-		ok, response := f.agent.admits(peer, frame{data: buffer[:n]})
+		message, response := f.agent.admit(peer, frame{data: buffer[:n]})
 		if response != nil {
 			_, _ = f.WriteTo(response, net.UDPAddrFromAddrPort(from)) // a failure is packet loss
-		} else if ok {
+		} else if message != nil {
 			f.sources[from] = struct{}{}
-			return n, net.UDPAddrFromAddrPort(from), nil
+			return copy(buffer, message), net.UDPAddrFromAddrPort(from), nil
 		}
 	}
 	return 0, nil, net.ErrClosed

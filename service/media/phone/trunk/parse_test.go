@@ -70,9 +70,8 @@ func TestCallerOf(t *testing.T) {
 // filter returns the messages of a stream that reach the library.
 func filter(a *Agent, f *framer, data []byte) (passed []byte) {
 	for _, message := range f.add(time.Now(), data) {
-		if ok, _ := a.admits(hop{transport: telephony.TCP}, message); ok {
-			passed = append(passed, message.data...)
-		}
+		admitted, _ := a.admit(hop{transport: telephony.TCP}, message)
+		passed = append(passed, admitted...)
 	}
 	return passed
 }
@@ -111,6 +110,18 @@ func TestMalformedMessageLeavesItsConnectionOpen(t *testing.T) {
 	assert.Empty(t, f.add(now, []byte(withBody(900, "v=0\n"))))
 	assert.Equal(t, []frame{{data: []byte(good)}}, f.add(now.Add(2*partialTimeout), []byte(good)),
 		"a body that never ends")
+}
+
+func TestWhiteSpaceAroundSeparatorsIsRemoved(t *testing.T) {
+	for spaced, want := range map[string]string{
+		"Via: SIP / 2.0 / UDP h : 5060 ;rport ; branch = z , SIP/2.0/TCP i": "Via: SIP/2.0/UDP h:5060;rport;branch=z,SIP/2.0/TCP i",
+		"Session-Expires : 90\r\n\t; refresher = uac":                       "Session-Expires : 90;refresher=uac",
+		`Contact: "A ; \" , B" <sip:a@b> ; expires = 5`:                     `Contact: "A ; \" , B" <sip:a@b>;expires=5`,
+		"Subject:\r\nSupported: timer ,\r\nAllow: BYE":                      "Subject:\r\nSupported: timer,\r\nAllow: BYE",
+	} {
+		const start, body = "INVITE sip:a@b SIP/2.0\r\n", "\r\n\r\na=fmtp:96 a = 1 ; b"
+		assert.Equal(t, start+want+body, string(normalize([]byte(start+spaced+body))))
+	}
 }
 
 // FuzzMessage runs what the library and the Agent do with a message that has passed the filter.

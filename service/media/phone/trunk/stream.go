@@ -62,9 +62,9 @@ func (s *stream) Read(buffer []byte) (int, error) {
 			_, _ = s.write([]byte("\r\n")) // the next read fails too
 		}
 		for _, f := range s.framer.add(time.Now(), buffer[:n]) {
-			ok, response := s.agent.admits(s.peer, f)
-			if ok {
-				s.ready = append(s.ready, f.data)
+			message, response := s.agent.admit(s.peer, f)
+			if message != nil {
+				s.ready = append(s.ready, message)
 			} else if response != nil {
 				_, _ = s.Write(response) // as above
 			}

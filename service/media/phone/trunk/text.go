@@ -1,7 +1,10 @@
 package trunk
 
 import (
+	"bytes"
 	"cmp"
+	"regexp"
+	"slices"
 	"strings"
 	"unicode"
 )
@@ -29,6 +32,21 @@ func splitText(message []byte) (t messageText) {
 		}
 	}
 	return t
+}
+
+// spacedSeparator matches a quoted string or a header's name, which stay as they are, or else a separator with the
+// white space that RFC 3261, section 25.1, allows around it. That includes a folded line.
+var spacedSeparator = regexp.MustCompile(
+	`("(?:[^"\\\r\n]|\\.)*")|(\r\n[\w.-]+[ \t]*:[ \t]*)|(?:(?:\r\n)?[ \t])*([;,=/:])(?:(?:\r\n)?[ \t])*`)
+
+// normalize removes white space around the separators in a message's header values, which the library takes for a part
+// of the value or fails on silently. The result is never longer.
+func normalize(message []byte) []byte {
+	start, end := bytes.Index(message, []byte("\r\n")), bytes.Index(message, []byte("\r\n\r\n"))
+	if end < 0 {
+		return message
+	}
+	return slices.Concat(message[:start], spacedSeparator.ReplaceAll(message[start:end], []byte("$1$2$3")), message[end:])
 }
 
 // values returns the values of a header, also from its compact form.
