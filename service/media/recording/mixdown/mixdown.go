@@ -20,6 +20,8 @@ import (
 const (
 	voiceBitrate = 64_000
 	musicBitrate = 128_000
+	// musicTrackBitrate is the average above which a track counts as music.
+	musicTrackBitrate = 80_000
 )
 
 const framesPerSecond = int(time.Second / codec.FrameDuration)

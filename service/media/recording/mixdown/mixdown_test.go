@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"hubbub/service/chat/files/filedb"
 	"hubbub/service/media/recording/mixdown"
 	"hubbub/sfu/codec"
 	"hubbub/sfu/opus/oggopus"
@@ -76,4 +77,12 @@ func TestTruncatedTrackFails(t *testing.T) {
 	sound := track(t, 400, 0, 4)
 	_, err := mixAll(mixdown.Plan{Duration: 4 * time.Second}, sound[:len(sound)-10])
 	require.ErrorIs(t, err, io.ErrUnexpectedEOF)
+}
+
+func TestTrackWithHighBitrateIsMixedAsMusic(t *testing.T) {
+	for bitrate, music := range map[int64]bool{32_000: false, 68_000: false, 96_000: true, 320_000: true} {
+		of := filedb.Recording{Duration: 8000, Speakers: []filedb.Speaker{{Sound: filedb.Part{Size: bitrate}}}}
+		want := mixdown.Plan{Duration: 8 * time.Second, Music: music}
+		require.Equal(t, want.Size(), mixdown.NewMixer().Size("", &of), bitrate)
+	}
 }

@@ -26,7 +26,9 @@ func planOf(title string, of *filedb.Recording) Plan {
 	return Plan{
 		Title:    title,
 		Duration: time.Duration(of.Duration) * time.Millisecond,
-		Music:    slices.ContainsFunc(of.Speakers, func(s filedb.Speaker) bool { return s.Screen }),
+		Music: slices.ContainsFunc(of.Speakers, func(s filedb.Speaker) bool {
+			return s.Screen || s.Sound.Size*8*1000 > of.Duration*musicTrackBitrate
+		}),
 	}
 }
 
