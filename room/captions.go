@@ -34,6 +34,8 @@ type CaptionDemand struct {
 	Node   string
 	Wanted bool `json:",omitempty"`
 	Engine bool `json:",omitempty"` // the node has a speech-to-text service, and a viewer who may use it
+	// Idle means that the node's viewers have just left. The room still shows as transcribed, but sends no audio for it.
+	Idle bool `json:",omitempty"`
 }
 
 // CaptionDemands returns the nodes that want captions. Do not modify the slice: snapshots share it.
@@ -59,6 +61,12 @@ func (r *Room) SetCaptionDemand(_ time.Time, d CaptionDemand) []Event {
 		return nil
 	}
 	return r.changed()
+}
+
+// NeedsTranscription reports whether audio goes to the speech-to-text service now.
+func (r *Room) NeedsTranscription() bool {
+	return r.Captions().Transcribing &&
+		slices.ContainsFunc(r.captionDemands, func(d CaptionDemand) bool { return d.Engine && !d.Idle })
 }
 
 // Captions returns what participants see. The server never transcribes an encrypted room, nor a call, of which it

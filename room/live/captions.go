@@ -46,6 +46,10 @@ func (c Caption) frameFor(since time.Time) []byte {
 	return nil
 }
 
+// readerGrace is how long a public room still shows as transcribed after its last outside reader has left. Visitors come
+// and go, and each new start would notify everyone, and interrupt phone callers with a prompt.
+const readerGrace = time.Minute
+
 // captioning is a room's caption state on this node. Guarded by the room lock.
 type captioning struct {
 	viewers       map[string]*member // by participant ID
@@ -56,6 +60,8 @@ type captioning struct {
 	orphans       *time.Timer
 	transcription *transcription
 	utterances    map[string]*utterance // the recent ones, by ID
+	readOutside   bool                  // an outside reader caused transcription at the last sync
+	graceUntil    time.Time             // see readerGrace
 }
 
 // WatchCaptions starts or stops sending the room's captions to the session. The choice lasts while the participant
@@ -176,7 +182,7 @@ type OutsideReaders struct {
 func (a *Audience) SetReaders(readers OutsideReaders) (transcribing bool) {
 	a.room.do(func() {
 		a.readers = readers
-		transcribing = a.feed != nil && a.room.replica.Room().Captions().Transcribing
+		transcribing = a.feed != nil && a.room.replica.Room().NeedsTranscription()
 	})
 	return transcribing
 }
@@ -210,7 +216,26 @@ func (r *liveRoom) setViewer(m *member, watch bool) {
 	}
 }
 
+// awaitsReaders reports whether readerGrace is running. It ends early with the room or its listen link.
+func (r *liveRoom) awaitsReaders() bool {
+	return time.Now().Before(r.captioning.graceUntil) && r.replica != nil && r.replica.Room().Len() > 0 &&
+		r.replica.Room().Info().Broadcast.Public
+}
+
+// followOutsideReaders starts readerGrace when the last of them leaves.
+func (r *liveRoom) followOutsideReaders() {
+	c, had := &r.captioning, r.captioning.readOutside
+	c.readOutside = r.rooms.cfg.Transcriber != nil && r.outsideReaders().MayTranscribe
+	if had && !c.readOutside && node.AllHave(r.rooms.nodes.Others(), node.Merging) {
+		c.graceUntil = time.Now().Add(readerGrace)
+		r.after(readerGrace, func() {}) // for the sync that follows
+	}
+}
+
 func (r *liveRoom) captionDemand() room.CaptionDemand {
+	if !r.hasReaders() && r.awaitsReaders() {
+		return room.CaptionDemand{Node: nodeID(r.rooms.self), Wanted: true, Engine: true, Idle: true}
+	}
 	return room.CaptionDemand{
 		Node:   nodeID(r.rooms.self),
 		Wanted: r.hasReaders(),
@@ -226,7 +251,7 @@ func demandRequest(d room.CaptionDemand) *request {
 // locked.
 func (r *liveRoom) syncCaptions() {
 	c := &r.captioning
-	if r.replica == nil || r.ended ||
+	if r.followOutsideReaders(); r.replica == nil || r.ended ||
 		!r.hasReaders() && c.pending == nil && len(r.replica.Room().CaptionDemands()) == 0 {
 		return
 	}

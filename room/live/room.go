@@ -158,7 +158,7 @@ func (r *liveRoom) afterUnlock(f func()) { r.unlocked = append(r.unlocked, f) }
 // isInUse reports whether the room has local or joining participants, listeners or media.
 func (r *liveRoom) isInUse() bool {
 	return len(r.members) > 0 || r.requests.len() > 0 || r.broadcasting.audience != nil || r.draining > 0 ||
-		r.relays.areClosing()
+		r.relays.areClosing() || r.awaitsReaders()
 }
 
 // isActive reports whether the room has a state here that is more than a standby's.

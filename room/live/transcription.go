@@ -75,7 +75,7 @@ func (r *liveRoom) syncTranscription() {
 	if transcriber == nil {
 		return
 	}
-	switch wanted := r.isActive() && r.replica.Room().Captions().Transcribing; {
+	switch wanted := r.isActive() && r.replica.Room().NeedsTranscription(); {
 	case wanted && running == nil:
 		t := &transcription{tap: r.router.SpeechTap(), room: r}
 		t.ctx, t.cancel = context.WithCancel(r.rooms.ctx)

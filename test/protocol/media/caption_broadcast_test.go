@@ -72,6 +72,20 @@ func (f *captionFeed) want(want listenerEvent) (found string) {
 	return found
 }
 
+// phrasePackets returns a phrase that the fake service transcribes as "400".
+func phrasePackets(t *testing.T) (packets [][]byte) {
+	t.Helper()
+	encoder := codec.NewMonoEncoder(utterance.Rate, 32_000)
+	pcm := slices.Concat(fakestt.Silence(200*time.Millisecond), fakestt.Phrase(400, time.Second),
+		fakestt.Silence(time.Second))
+	for frame := range slices.Chunk(pcm, utterance.Rate/50) {
+		packet, err := encoder.Encode(frame)
+		require.NoError(t, err)
+		packets = append(packets, bytes.Clone(packet))
+	}
+	return packets
+}
+
 func TestStreamIsCaptionedForListenersAndTranscribed(t *testing.T) {
 	t.Parallel()
 	engine := new(fakestt.Engine)
@@ -84,16 +98,7 @@ func TestStreamIsCaptionedForListenersAndTranscribed(t *testing.T) {
 	feed := openCaptions(t, s.Endpoint, setLink(host, true))
 	feed.want(listenerEvent{Type: "status", Transcribing: true})
 
-	var packets [][]byte
-	encoder := codec.NewMonoEncoder(utterance.Rate, 32_000)
-	pcm := slices.Concat(fakestt.Silence(200*time.Millisecond), fakestt.Phrase(400, time.Second),
-		fakestt.Silence(time.Second))
-	for frame := range slices.Chunk(pcm, utterance.Rate/50) {
-		packet, err := encoder.Encode(frame)
-		require.NoError(t, err)
-		packets = append(packets, bytes.Clone(packet))
-	}
-	publishPackets(t, s.Endpoint, streamKey(host).Token, "actpass", packets)
+	publishPackets(t, s.Endpoint, streamKey(host).Token, "actpass", phrasePackets(t))
 	feed.want(listenerEvent{Type: "pending"})
 	feed.want(listenerEvent{Type: "caption", Text: "400"})
 
@@ -140,6 +145,7 @@ func TestListenersNeedThePermissionOfTheLinksCreator(t *testing.T) {
 		c.owner.MustCall("change_server", object{"transcription": "all"}, nil)
 		wantCaptionStatus(guest, transcribing())
 		require.NoError(t, feed.close())
+		time.Sleep(time.Minute)
 		wantCaptionStatus(guest, nil)
 
 		wait.Until(t, "the rate limit", func() bool {
@@ -148,4 +154,43 @@ func TestListenersNeedThePermissionOfTheLinksCreator(t *testing.T) {
 			return answer.StatusCode == http.StatusTooManyRequests
 		})
 	})
+}
+
+func TestVisitorsWhoComeAndGoNotifyTheRoomOnce(t *testing.T) {
+	inprocess.TestPair(t, withEngine(new(fakestt.Engine)), func(t *testing.T, a, b *inprocess.Server) {
+		host := a.Member(t, "ada", testclient.Grants{"role": "host"}).In(tea)
+		link := setLink(host, true)
+		time.Sleep(time.Second) // virtual; until the other node knows the room
+		for _, s := range []*inprocess.Server{b, b, a, b} {
+			feed := openCaptions(t, s.Endpoint, link)
+			feed.want(listenerEvent{Type: "status", Transcribing: true})
+			require.NoError(t, feed.close())
+			time.Sleep(40 * time.Second)
+		}
+		time.Sleep(time.Minute)
+		var shown []bool
+		for _, e := range testclient.Received[client.RoomEvent](host, "room_updated") {
+			shown = append(shown, e.Room.Captions != nil && e.Room.Captions.Transcribing)
+		}
+		require.Equal(t, []bool{false, true, false}, slices.Compact(shown))
+	})
+}
+
+func TestNoAudioIsTranscribedAfterTheLastVisitor(t *testing.T) {
+	t.Parallel()
+	engine := new(fakestt.Engine)
+	log, _ := newLog(t)
+	s := startMediaServer(t, sfu.Config{VideoSlots: 2}, log, withEngine(engine))
+	host := s.Member(t, "ada", testclient.Grants{"role": "host"}).In(tea)
+	link, key := setLink(host, true), streamKey(host)
+	feed := openCaptions(t, s.Endpoint, link)
+	feed.want(listenerEvent{Type: "status", Transcribing: true})
+	require.NoError(t, feed.close())
+	wantBroadcastStatus(host, client.BroadcastStatus{Public: true})
+
+	heard, _ := listen(t, s.Endpoint, link)
+	publishPackets(t, s.Endpoint, key.Token, "actpass", phrasePackets(t))
+	wait.Until(t, "two phrases", func() bool { return heard.count() > 250 })
+	wantCaptionStatus(host, transcribing())
+	require.Empty(t, engine.Heard())
 }
