@@ -218,6 +218,9 @@ func (r *Room) add(m *member) {
 	if r.keyChange != nil && r.keyChange.KeyID != m.keyID {
 		r.keyChange = nil // the room was empty, and reopens with another key
 	}
+	if m.keyID != "" {
+		r.recording = Recording{} // it has outlasted the last participant, and the room reopens encrypted
+	}
 	r.members = append(r.members, m)
 	r.byID[m.ID] = m
 	r.byUser[m.User] = m

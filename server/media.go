@@ -103,6 +103,7 @@ func addRecordings(b *base, users userArea, speech speechArea, rooms roomArea, c
 			LanguageOf:      rooms.live.LanguageOf,
 			Post:            chat.conversations.PostRecording,
 			Lost:            b.metrics.unrecorded,
+			Surplus:         b.metrics.surplus,
 			WakeTranscriber: wakeTranscriber,
 			CheckTranscript: checkTranscript,
 			Nodes:           b.cfg.Nodes,

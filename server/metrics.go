@@ -16,6 +16,7 @@ type metrics struct {
 	droppedEvents  prometheus.Counter
 	unreached      prometheus.Counter
 	unrecorded     prometheus.Counter
+	surplus        prometheus.Counter
 	refusedSignIns prometheus.Counter
 }
 
@@ -28,6 +29,8 @@ func newMetrics() *metrics {
 		"Participants whose media never connected, for example because of a firewall.")
 	m.unrecorded = m.counter("lost_recorded_packets_total",
 		"Audio packets missing from recordings because the database was unavailable or slow.")
+	m.surplus = m.counter("surplus_recorded_packets_total",
+		"Audio packets left out of recordings because their sender delivered them faster than real time.")
 	m.refusedSignIns = m.counter("signaling_refused_sign_ins_total",
 		"Rejected sign-in attempts, for example with a wrong password.")
 	return m

@@ -159,7 +159,7 @@ func (r *liveRoom) executeExternal(ctx context.Context, a externalCommand) (resu
 		c := a.Command
 		people := latest.Room().First(1)
 		switch {
-		case len(people) == 0:
+		case len(people) == 0 && c.Kind != replica.StopRecording:
 			return nil, ErrEmptyRoom
 		case c.Kind == replica.Moderate && c.Moderation != nil:
 			order := *c.Moderation

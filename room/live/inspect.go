@@ -33,7 +33,8 @@ type inspectRequest struct {
 	People bool `json:"people"`
 }
 
-// Inspect collects a room's state from all nodes. It returns ErrEmptyRoom if the room is empty.
+// Inspect collects a room's state from all nodes. It returns ErrEmptyRoom if the room is empty, with the Info of one
+// that is still recorded.
 func (rs *Rooms) Inspect(ctx context.Context, name string) (Inspection, error) {
 	found, _ := rs.serveInspect(ctx, rs.self, inspectRequest{name, true}) // never fails
 	if !rs.nodes.IsStandalone() {
@@ -45,7 +46,8 @@ func (rs *Rooms) Inspect(ctx context.Context, name string) (Inspection, error) {
 			}
 			maps.Copy(found.Qualities, remote.Qualities)
 		}
-		if claim, known := rs.nodes.Directory.Known(name); found.Total == 0 && known && claim.Owner != rs.self {
+		claim, known := rs.nodes.Directory.Known(name)
+		if found.Total == 0 && found.Info.Recording.ID == "" && known && claim.Owner != rs.self {
 			return found, UnavailableError("owner node is unavailable or runs an older release")
 		}
 	}

@@ -117,6 +117,9 @@ func (rs *Rooms) queryRoster(ctx context.Context, q rosterRequest) rosterRespons
 		return a
 	}
 	claim, known := rs.nodes.Directory.Known(q.Room)
+	if known && claim.Owner == rs.self {
+		return a // it may be empty, and still recorded
+	}
 	if !known {
 		if claim.Owner, known = rs.findOrphan(q.Room, false); !known {
 			return rosterResponse{}
@@ -167,11 +170,11 @@ func (rs *Rooms) Occupancy(ctx context.Context, age time.Duration) map[string]*o
 // per second misses no speaker.
 const speakingWithin = time.Second
 
-// visitOwned calls visit for each non-empty room that this node owns.
+// visitOwned calls visit for each room that this node owns, unless it is empty and not recorded.
 func (rs *Rooms) visitOwned(visit func(name string, model *room.Room, speaking []string)) {
 	for name, r := range rs.all() {
 		r.read(func(state *replica.Replica) {
-			if !r.ended && r.core().Owns() && state.Room().Len() > 0 {
+			if !r.ended && r.core().Owns() && (state.Room().Len() > 0 || state.Room().Recording().ID != "") {
 				visit(name, state.Room(), r.router.Speakers(speakingWithin))
 			}
 		})

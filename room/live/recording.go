@@ -1,6 +1,7 @@
 package live
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -14,8 +15,8 @@ import (
 type Recorder interface {
 	// Begin reports a recording in a local room. r.Since uses this node's clock if the node saw the recording start.
 	Begin(room string, r room.Recording, tap *sfu.Tap)
-	// End reports that no more audio follows.
-	End(r room.Recording, reason RecordingEnd)
+	// End reports that no more audio follows. at is earlier than now if the room has been empty since.
+	End(r room.Recording, reason RecordingEnd, at time.Time)
 }
 
 // RecordingEnd is the reason why a recording ended on this node.
@@ -33,7 +34,8 @@ type recorded struct {
 	room.Recording
 
 	tap       *sfu.Tap
-	following bool // the node had a replica at the last syncRecording
+	emptyAt   time.Time // when the last participant left, or zero
+	following bool      // the node had a replica at the last syncRecording
 }
 
 // maxStartDelay is how long after a recording's start, by the owner node's clock, a node may learn of it and still use
@@ -45,6 +47,11 @@ func (r *liveRoom) syncRecording() {
 	var now room.Recording
 	if r.isActive() {
 		now = r.replica.Room().Recording()
+		if r.replica.Room().Len() > 0 {
+			r.recorded.emptyAt = time.Time{}
+		} else if r.recorded.emptyAt.IsZero() {
+			r.recorded.emptyAt = time.Now()
+		}
 	}
 	following := r.recorded.following
 	r.recorded.following = r.isActive()
@@ -65,7 +72,7 @@ func (r *liveRoom) syncRecording() {
 				reason = Emptied
 			}
 		}
-		recorder.End(r.recorded.Recording, reason)
+		recorder.End(r.recorded.Recording, reason, cmp.Or(r.recorded.emptyAt, time.Now()))
 	}
 	r.recorded = recorded{Recording: now, following: r.isActive()}
 	if now.ID != "" {

@@ -44,6 +44,9 @@ type Occupancy struct {
 	Broadcast room.BroadcastStatus `json:"broadcast,omitzero"`
 }
 
+// isOpen is false for a room that has ended. A recorded room stays open for some seconds without participants.
+func (o *Occupancy) isOpen() bool { return o.Participants > 0 || o.Recorded }
+
 // Occupant is a user in a room.
 type Occupant struct {
 	ID       string `json:"id"` // of the user
@@ -150,7 +153,7 @@ func (b *Tracker) ownRooms(oldest time.Time) map[string]*Occupancy {
 	b.scan(oldest)
 	occupied := make(map[string]*Occupancy, len(b.own))
 	for name, n := range b.own {
-		if n.Participants > 0 {
+		if n.isOpen() {
 			occupied[name] = n.Occupancy
 		}
 	}
@@ -175,10 +178,10 @@ func (b *Tracker) scan(oldest time.Time) {
 	})
 	for name, n := range b.own {
 		switch {
-		case n.Participants == 0 && now.Sub(n.at) > emptyRetention:
+		case !n.isOpen() && now.Sub(n.at) > emptyRetention:
 			b.prunedUpTo = max(b.prunedUpTo, n.change)
 			delete(b.own, name)
-		case n.Participants > 0 && n.seen != b.scans:
+		case n.isOpen() && n.seen != b.scans:
 			b.store(name, &entry{Occupancy: &Occupancy{Name: name}}, now)
 		}
 	}
@@ -298,7 +301,7 @@ func (b *Tracker) pollRemote(ctx context.Context, age time.Duration) {
 				b.cfg.Log.Debug("malformed room occupancy from node", "node", a.Boot, "err", err)
 				continue
 			}
-			if o.Participants == 0 {
+			if !o.isOpen() {
 				delete(known.rooms, o.Name)
 			} else {
 				known.rooms[o.Name] = o

@@ -19,6 +19,8 @@ const (
 	takeoverTimeout = 800 * time.Millisecond
 	// followerGrace is how long a follower has to reopen its stream before its participants are marked as disconnected.
 	followerGrace = 500 * time.Millisecond
+	// recordingGrace is how long an empty room stays open while it is recorded, so that an encoder can restart.
+	recordingGrace = 15 * time.Second
 )
 
 // leader is this node while it sequences the room's commands, as the owner or detached.
@@ -35,6 +37,7 @@ type leader struct {
 	uncommitted []replica.Entry
 	commitAt    time.Time // of the oldest uncommitted entry
 	expireAt    time.Time // end of the next grace period, or zero
+	emptyAt     time.Time // when the last participant left, or zero
 	followers   []*follower
 	absent      []absence
 	standby     standbySearch
@@ -321,6 +324,11 @@ func (l *leader) presence(p node.Process) replica.Presence {
 
 // endIfEmpty ends a room that no node needs. A detached node only stops sequencing.
 func (l *leader) endIfEmpty() bool {
+	if l.latest.Room().Len() > 0 {
+		l.emptyAt = time.Time{}
+	} else if l.emptyAt.IsZero() {
+		l.emptyAt = l.now
+	}
 	switch {
 	case l.isBusy():
 		return false
@@ -332,6 +340,8 @@ func (l *leader) endIfEmpty() bool {
 		return true
 	case l.latest.Room().Len() > 0 || len(l.uncommitted) > 0 ||
 		l.find(func(f *follower) bool { return !f.status.Idle || !f.welcomed }) != nil:
+		return false
+	case l.latest.Room().Recording().ID != "" && !l.draining && !l.due(l.emptyAt.Add(recordingGrace)):
 		return false
 	}
 	cutOff := false

@@ -145,6 +145,13 @@ func (r *Recordings) finishOne(ctx context.Context, of recorddb.Recording) error
 	if r.WakeTranscriber != nil {
 		r.WakeTranscriber()
 	}
+	for _, t := range f.tracks {
+		if dropped := t.timeline.surplus; dropped > 0 {
+			r.Surplus.Add(float64(dropped))
+			r.Log.Warn("dropped audio that a sender delivered faster than real time", "room", of.Room,
+				"recording", of.ID, "user", t.user.ID, "packets", dropped)
+		}
+	}
 	r.Log.Info("recording finished", "room", of.Room, "recording", of.ID,
 		"length", time.Duration(meta.Duration)*time.Millisecond,
 		"speakers", len(meta.Speakers), "end", meta.End)

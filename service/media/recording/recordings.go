@@ -68,6 +68,8 @@ type Config struct {
 	// postdb.ErrNoFile discard the recording; other errors are retried.
 	Post func(context.Context, conversation.Recording) error
 	Lost prometheus.Counter // packets dropped while the database was unavailable
+	// Surplus counts the packets dropped because their sender delivered more audio than time passed.
+	Surplus prometheus.Counter
 	// WakeTranscriber reports a queued transcript, and must not block. It is nil without a speech-to-text service.
 	WakeTranscriber func()
 	// CheckTranscript returns a protocol error if a user's transcript would have to wait for a quota. It does not block,
@@ -221,10 +223,10 @@ func (r *Recordings) Begin(name string, rec room.Recording, tap *sfu.Tap) {
 }
 
 // End implements live.Recorder.
-func (r *Recordings) End(ended room.Recording, reason live.RecordingEnd) {
+func (r *Recordings) End(ended room.Recording, reason live.RecordingEnd, at time.Time) {
 	for _, w := range r.all() {
 		if w.ID == ended.ID {
-			w.end(reason)
+			w.end(reason, at)
 		}
 	}
 	task.Wake(r.ready)
@@ -250,7 +252,7 @@ func (r *Recordings) write() {
 		case <-r.ctx.Done():
 			ctx, cancel := context.WithTimeout(context.WithoutCancel(r.ctx), shutdownTimeout)
 			for _, w := range r.all() {
-				w.end(live.Elsewhere)
+				w.end(live.Elsewhere, time.Now())
 				r.save(ctx, w)
 			}
 			cancel()

@@ -62,7 +62,7 @@ func (ctl *Control) recordFromOutside(
 	return func() (any, error) {
 		found, err := ctl.Rooms.Inspect(ctx, in.Room)
 		if errors.Is(err, live.ErrEmptyRoom) && !in.Recording {
-			return struct{}{}, nil
+			return struct{}{}, outside{ctl.Rooms, found.Info}.StopRecording(ctx, found.Info.Recording.ID)
 		}
 		if err != nil {
 			return nil, asEmpty(err)

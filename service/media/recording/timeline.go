@@ -26,6 +26,8 @@ const (
 	// is long enough to catch up.
 	maxBurstAhead = 2 * oggopus.Rate
 	burstLength   = 200 * samplesPerMs
+	// maxStalled limits how much further a track may run ahead while its sender catches up after stalls.
+	maxStalled = 60 * oggopus.Rate
 
 	// gapTolerance is how far beyond a packet's arrival a gap in the timestamps may place it.
 	gapTolerance = 20 * samplesPerMs
@@ -71,7 +73,8 @@ func (p *packet) gapAfter(earlier *packet) (gap int64, related bool) {
 // restart. Arrival times are trustworthy, but include network jitter. So packets follow their
 // timestamps for as long as the least delayed of the next packets arrives on that schedule, and are
 // moved to arrival time otherwise. Packets never overlap. They are dropped only when a sender
-// delivers more audio than time passes.
+// delivers more audio than time passes. One that has stalled may run ahead by the gaps that were
+// inserted for it, since it may catch up too slowly to look like a backlog. Silence takes that back.
 type timeline struct {
 	emit func(at int64, p *packet) error
 
@@ -80,6 +83,8 @@ type timeline struct {
 	previous packet   // that has left the queue last
 	end      int64    // of the audio that was emitted
 	backlog  bool     // the previous packet was delayed by the network
+	stalled  int64    // the inserted gaps that dropped silence has not taken back
+	surplus  int      // dropped packets that were not silent
 }
 
 // add takes the next packet, in any order within lookahead.
@@ -128,6 +133,11 @@ func (l *timeline) advance() error {
 	keep := l.fits(at)
 	l.queue, l.previous = l.queue[1:], p
 	if !keep {
+		if p.silent {
+			l.stalled = max(0, l.stalled-p.duration)
+		} else {
+			l.surplus++
+		}
 		return nil
 	}
 	l.end = at + p.duration
@@ -172,6 +182,9 @@ func (l *timeline) position() int64 {
 	if behind < tolerated {
 		return at
 	}
+	if trusted && l.end > 0 {
+		l.stalled = min(l.stalled+behind, maxStalled)
+	}
 	return at + behind
 }
 
@@ -206,7 +219,7 @@ func (l *timeline) isSteady() bool {
 func (l *timeline) fits(at int64) bool {
 	first := &l.queue[0]
 	switch ahead := at - first.arrival; {
-	case ahead <= maxAheadSilent, ahead <= maxAhead && !first.silent:
+	case ahead <= maxAheadSilent, ahead <= maxAhead+l.stalled && !first.silent:
 		return true
 	case ahead > maxBurstAhead:
 		return false

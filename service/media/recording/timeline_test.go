@@ -210,3 +210,39 @@ func TestTimelineBoundsFlood(t *testing.T) {
 	s.send(2*maxQueued, 10, frame)
 	require.LessOrEqual(t, slices.Max(place(t, s.sent)), s.now+maxBurstAhead)
 }
+
+// FFmpeg catches up at 1.05 times real time.
+func TestTimelineKeepsSlowCatchUpAfterStall(t *testing.T) {
+	t.Parallel()
+	for _, stall := range []int64{200 * ms, 1000 * ms, 30_000 * ms} {
+		for _, gain := range []int64{frame / 100, frame / 21, frame / 9, frame / 2} {
+			var s sender
+			s.speak(100)
+			s.now += stall
+			s.send(int(stall/gain), frame-gain, frame)
+			s.speak(100)
+			require.NotContains(t, place(t, s.sent), int64(-1), "stall of %d ms, gain %d", stall/ms, gain)
+
+			s.next.silent = true
+			s.speak(int(stall/frame) + 5)
+			s.next.silent = false
+			resumed := len(s.sent)
+			s.speak(100)
+			requireOnTime(t, s.sent[resumed:], place(t, s.sent)[resumed:])
+		}
+	}
+}
+
+func TestTimelineCountsSurplusBeyondAStall(t *testing.T) {
+	t.Parallel()
+	var s sender
+	s.speak(100)
+	s.now += 1000 * ms
+	s.send(3000, frame-ms, frame) // gains 3 s
+	l := timeline{emit: func(int64, *packet) error { return nil }}
+	for _, p := range s.sent {
+		require.NoError(t, l.add(p))
+	}
+	require.NoError(t, l.flush())
+	require.InDelta(t, 2000*ms/frame, l.surplus, 5)
+}

@@ -163,10 +163,10 @@ func (w *writer) add(speaker int, s sfu.TapPacket, language string) {
 }
 
 // end marks the writer as ended.
-func (w *writer) end(reason live.RecordingEnd) {
+func (w *writer) end(reason live.RecordingEnd, at time.Time) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.ended, w.reason = cmp.Or(w.ended, time.Now()), reason
+	w.ended, w.reason = cmp.Or(w.ended, at), reason
 }
 
 func (w *writer) endedAt() time.Time {

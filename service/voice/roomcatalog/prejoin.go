@@ -67,7 +67,8 @@ func (r *Rooms) Occupied(ctx context.Context, who identity.Identity, network net
 	open := []View{}
 	for name, occupancy := range r.cfg.Occupancy.Occupancy(ctx, occupancyMaxAge) {
 		e := known.byName[name]
-		if e == nil || e.TextOnly || !e.isShownTo(Viewer{Identity: who, Network: network}) ||
+		if e == nil || e.TextOnly || occupancy.Participants == 0 ||
+			!e.isShownTo(Viewer{Identity: who, Network: network}) ||
 			!e.canJoin(who, occupancy.Participants, r.cfg.Occupancy.Limit()) {
 			continue
 		}

@@ -124,7 +124,9 @@ func TestEphemeralRoomHidesASuspendedLink(t *testing.T) {
 	inprocess.Test(t, scenario.TokensAndGuests, func(t *testing.T, s *inprocess.Server) {
 		c := newClub(t, s)
 		host, _ := c.account(t, "hal")
-		setLink(host.In(tea), true)
+		host.In(tea)
+		c.owner.MustCall("moderate", object{"room": tea, "user": host.User(), "action": "role", "role": "host"}, nil)
+		setLink(host, true)
 		wantBroadcastStatus(c.owner.In(tea), client.BroadcastStatus{Public: true})
 		require.NoError(t, c.owner.SetTimeout(t.Context(), host.User(), time.Minute))
 		wantBroadcastStatus(c.owner, client.BroadcastStatus{})
