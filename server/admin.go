@@ -2,6 +2,7 @@ package server
 
 import (
 	"hubbub/api/caller"
+	"hubbub/api/online"
 	"hubbub/service/admin/moderation"
 	"hubbub/service/admin/roomaccess"
 	"hubbub/service/admin/timeouts"
@@ -65,8 +66,11 @@ func addTimeouts(b *base, users userArea, rooms roomArea, state *userstate.Servi
 		Hub:               b.hub,
 		RankOf:            users.access.RankOf,
 		ApplyRestrictions: rooms.live.ApplyRestrictions,
-		Changed:           state.Send,
-		Tasks:             b.tasks,
-		Log:               b.log,
+		Changed: func(c *online.Client) {
+			state.Send(c)
+			users.access.Changed() // no record changes when a timeout expires
+		},
+		Tasks: b.tasks,
+		Log:   b.log,
 	}).Module())
 }

@@ -38,6 +38,7 @@ type backlinks struct {
 	remoteChanged    event[string]   // with the user whose remote-control token changed
 	userErased       event[string]   // with the user whose connections must end
 	userLeft         event[departure]
+	seatChanged      event[*live.Seat]
 	retentionChanged event[struct{}]
 	callChanged      event[call.Call]
 	messageSent      event[bots.Message]

@@ -45,6 +45,7 @@ func newRooms(b *base, users userArea, hooks webhooks, speech speechArea) roomAr
 		Restriction:   restrictions(users.records, &b.back.catalog),
 		Blocks:        users.privacy.BlockedIDs,
 		Left:          func(room, user string) { b.back.userLeft.emit(departure{room, user}) },
+		SeatChanged:   b.back.seatChanged.emit,
 		RetiredKeys:   retired,
 		Transcriber:   speech.captions.Transcriber(),
 		Recorder:      b.back.recorder.get,

@@ -5,9 +5,11 @@ import (
 	"hubbub/api/grants"
 	"hubbub/api/online"
 	"hubbub/api/records"
+	"hubbub/room/live"
 	"hubbub/service/admin/timeouts"
 	"hubbub/service/user/directory"
 	"hubbub/service/user/groups"
+	"hubbub/service/user/permissions"
 	"hubbub/service/user/privacy"
 	"hubbub/service/user/userstate"
 	"hubbub/service/user/welcome"
@@ -68,7 +70,12 @@ func newUsers(b *base) userArea {
 // newGreeter creates the services that inform a client about the server and its users.
 func newGreeter(b *base, users userArea, rooms roomArea, voice voiceArea, accounts accountArea) welcome.Greeter {
 	addUserLists(b, users, rooms, accounts)
-	greeter := welcome.Greeter{Calls: voice.calls.Begin, Home: accounts.home}
+	permitted := permissions.New(b.ctx, permissions.Config{
+		Policy: users.access, Hosted: rooms.catalog.Hosted, Tasks: b.tasks,
+	})
+	b.back.seatChanged.subscribe(func(seat *live.Seat) { permitted.SeatChanged(seat) })
+	b.add(permitted.Module())
+	greeter := welcome.Greeter{Calls: voice.calls.Begin, Home: accounts.home, Permissions: permitted.Subscribe}
 	if !b.hasDatabase() {
 		return greeter
 	}

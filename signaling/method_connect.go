@@ -36,6 +36,8 @@ type connectParams struct {
 	Exclusive bool `json:"exclusive,omitempty"`
 	// `muted` stops only the microphone. The audio of an announced screen goes on, except under a server mute.
 	SeparateScreenAudio bool `json:"separateScreenAudio,omitempty"`
+	// Asks for the actions that the session may take, in the result and in `permissions` notifications.
+	Permissions bool `json:"permissions,omitempty"`
 	// The client's `{name, version}`. The server ignores it.
 	Client any `json:"client,omitempty"`
 }
@@ -86,6 +88,7 @@ func connect(ctx context.Context, c *request, in connectParams) (any, error) {
 		s.seat.SeparateScreenAudio()
 	}
 	s.client.ReadsConversations, s.client.SupportsMoves, s.client.SupportsRemote = in.Conversations, in.Moves, in.Remote
+	s.client.ReadsPermissions = in.Permissions
 	c.server.hooks.connecting(ctx, s.client)
 	signed, err := s.resumeToken()
 	if err != nil {

@@ -234,8 +234,9 @@ func (c *Checker) place(q *question, who caller.Viewer, seat caller.Seat, name s
 		q.unseated = err
 		return
 	}
-	// A stored host who has stepped down for this visit still manages the room.
-	if q.actor.Present = true; !q.standing.Persistent || q.actor.Role != policy.Host || q.rule.Role == policy.Speaker {
+	if q.actor.Present = true; q.standing.Persistent && q.actor.Role == policy.Host {
+		q.actor.Visiting = RoleOf(own.Role)
+	} else {
 		q.actor.Role = RoleOf(own.Role)
 	}
 	if q.standing.Capped {

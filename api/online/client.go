@@ -26,6 +26,8 @@ type Client struct {
 	SupportsMoves bool
 	// SupportsRemote means that the client obeys remote control notifications.
 	SupportsRemote bool
+	// ReadsPermissions means that the client has asked for the actions that it may take.
+	ReadsPermissions bool
 
 	ready        atomic.Bool
 	hub          atomic.Pointer[Hub]

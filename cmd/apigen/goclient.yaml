@@ -48,7 +48,7 @@ ConnectResult:
   order: [session, user, resume, resumed, removed, guest, serverTime, node, iceServers, calls, limits, userState,
     grants, expires, guests, phone, home, transcribes]
   notes: {iceServers: RTCIceServer dictionaries.}
-  types: {iceServers: json.RawMessage, userState: UserState}
+  types: {iceServers: json.RawMessage, userState: UserState, permissions: '*Permissions'}
   tags: {separateScreenAudio: 'separateScreenAudio,omitempty'}
 Connection:
 Conversation:
@@ -145,6 +145,8 @@ Participant:
   order: [id, user, name, csrc, role, muted, hand, handSince, camera, screen, state, joinedAt, attributes]
 ParticipantEvent: {order: [version]}
 ParticipantsEvent: {order: [after, version]}
+PermissionScope:
+Permissions: {types: {room: '*PermissionScope'}}
 Person: {types: {hue: '*int'}}
 PersonView: {from: Occupant}
 PhoneCall:

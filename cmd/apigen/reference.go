@@ -7,6 +7,9 @@ import (
 	"hubbub/api/wire"
 )
 
+// maxListedValues is the longest enum that fits a table cell. A longer one has a page of its own.
+const maxListedValues = 50
+
 // markdown formats a type for a table cell, linking to its object.
 func (v value) markdown() string {
 	s := v.kind
@@ -24,7 +27,7 @@ func (v value) markdown() string {
 			s = linkTo(v.object)
 		}
 	case "string":
-		if v.enum != nil {
+		if v.enum != nil && len(v.enum) <= maxListedValues {
 			s = "`" + strings.Join(v.enum, "`, `") + "`"
 		}
 	}

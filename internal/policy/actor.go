@@ -9,7 +9,10 @@ type Actor struct {
 	BannedBy     Rank        // of whoever imposed the RoomBan
 	Role         Role        // in the target's room
 	Present      bool        // in that room
-	Paused       bool        // a newcomer, while moderators have paused newcomers
+	// Visiting, unless Outsider, is the role that a stored host has for this visit, which may be lower. It decides
+	// only what needs a speaker: they still manage the room.
+	Visiting Role
+	Paused   bool // a newcomer, while moderators have paused newcomers
 }
 
 // RankInRoom returns the actor's rank in the target's room.

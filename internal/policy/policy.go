@@ -27,6 +27,8 @@ type Rule struct {
 	Role Role
 	// Present requires being in the room. Its hosts may also act from outside.
 	Present bool
+	// Voiced denies a participant who is a listener, whatever their rank, since the room does not forward their audio.
+	Voiced bool
 	// Conceals denies that the room exists to those who may not enter it, and applies to persistent rooms only.
 	Conceals bool
 	// Setting names the setting that narrows the rule further, if any.
@@ -102,8 +104,15 @@ func Decide(actor Actor, action Action, target Target) Verdict {
 	if !declared {
 		return Undeclared
 	}
+	return decide(actor, &rule, target)
+}
+
+func decide(actor Actor, rule *Rule, target Target) Verdict {
+	if rule.Role == Speaker && actor.Visiting != Outsider {
+		actor.Role = actor.Visiting
+	}
 	restrictions := actor.Restrictions &^ rule.Despite
-	if actor.Rank >= max(Moderator, actor.BannedBy) && slices.Contains(moderatorsWork, action) ||
+	if actor.Rank >= max(Moderator, actor.BannedBy) && slices.Contains(moderatorsWork, rule.Action) ||
 		actor.IsBackend() && (rule.Role == Host || rule.Present) { // all that hosts do from outside
 		restrictions &^= RoomBan
 	}
@@ -135,7 +144,7 @@ func Decide(actor Actor, action Action, target Target) Verdict {
 		return TargetOutranks
 	case target.DecidedBy > reach:
 		return DecisionOutranks
-	case actor.Paused && action.IsPosting():
+	case actor.Paused && rule.Action.IsPosting():
 		return NewcomerPaused
 	}
 	return Allowed
@@ -156,7 +165,7 @@ func (r Rule) decideInRoom(actor Actor, restrictions Restriction) Verdict {
 		return InTextRoom
 	case restrictions&ServerMute != 0:
 		return Muted
-	case actor.Role < r.Role && !hosts:
+	case actor.Role < r.Role && !hosts, r.Voiced && actor.Present && actor.Role == Listener:
 		return RoleTooLow
 	}
 	return Allowed

@@ -29,8 +29,16 @@ const (
 
 var roomRules = []Rule{
 	{Action: Enter, Verb: "enter this room", Kinds: Users, Role: Listener, Despite: Timeout | noVoice},
-	{Action: Speak, Verb: "speak", Kinds: Users, Role: Speaker},
-	{Action: VoiceWhisper, Verb: "send voice whispers", Kinds: Users, Grant: Whispering, Role: Speaker, Present: true},
+	{Action: Speak, Verb: "speak", Kinds: Users, Role: Speaker, Voiced: true},
+	{
+		Action:  VoiceWhisper,
+		Verb:    "send voice whispers",
+		Kinds:   Users,
+		Grant:   Whispering,
+		Role:    Speaker,
+		Present: true,
+		Voiced:  true,
+	},
 	{
 		Action:  PlaySounds,
 		Verb:    "use the soundboard",

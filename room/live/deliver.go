@@ -125,6 +125,11 @@ func (r *liveRoom) apply(o replica.Outcome) {
 		r.relays.reroute(o.Entry.Command.Participant)
 	case replica.Adopt:
 		r.applyAdoption(o)
+		r.invitingChanged()
+	case replica.Moderate:
+		if action := o.Entry.Command.Moderation.Action; action == room.OpenInvites || action == room.CloseInvites {
+			r.invitingChanged()
+		}
 	default:
 	}
 }

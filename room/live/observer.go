@@ -35,6 +35,20 @@ func (rs *Rooms) observe(f func(Observer)) {
 func (m *member) updated(p room.Participant) {
 	m.applyPermissions(p)
 	m.room.rooms.observe(func(o Observer) { o.Updated(m.seat, p) })
+	m.changed()
+}
+
+func (m *member) changed() {
+	if report := m.room.rooms.cfg.SeatChanged; report != nil {
+		report(m.seat)
+	}
+}
+
+// invitingChanged reports all local members, since the room's `inviting` may have changed what they may do.
+func (r *liveRoom) invitingChanged() {
+	for _, m := range r.members {
+		m.changed()
+	}
 }
 
 // observeMute reports the local members muted by a moderator. Events are not enough: they look like a self-mute, and

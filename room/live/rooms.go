@@ -55,6 +55,9 @@ type Config struct {
 	Blocks      func(user string) []string
 	// Left is called for each participant who leaves a room replicated on this node. It must not block.
 	Left func(room, user string)
+	// SeatChanged is called, under the room lock, when a local session's participant has changed or left, or its room
+	// has changed who may invite. It must not block, and may be nil.
+	SeatChanged func(*Seat)
 	// RetiredKeys may be nil.
 	RetiredKeys RetiredKeys
 	// EventSink may be nil.

@@ -146,6 +146,7 @@ func (s *Seat) vacate(m *member) {
 	if vacated {
 		s.watched.Store(nil)
 		m.room.rooms.observe(func(o Observer) { o.Vacated(s) })
+		m.changed()
 	}
 }
 

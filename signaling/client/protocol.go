@@ -380,6 +380,8 @@ type ConnectParams struct {
 	Moves bool `json:"moves,omitempty"`
 	// `muted` stops only the microphone. The audio of an announced screen goes on, except under a server mute.
 	SeparateScreenAudio bool `json:"separateScreenAudio,omitempty"`
+	// Asks for the actions that the session may take, in the result and in `permissions` notifications.
+	Permissions bool `json:"permissions,omitempty"`
 }
 
 // ConnectResult is the result of connect. The new session and the server's configuration.
@@ -419,6 +421,8 @@ type ConnectResult struct {
 	Transcribes bool `json:"transcribes"`
 	// The request had `separateScreenAudio`, and this node supports it.
 	SeparateScreenAudio bool `json:"separateScreenAudio,omitempty"`
+	// What the session may do, if `permissions` was set.
+	Permissions *Permissions `json:"permissions"`
 }
 
 // Connection is the protocol's Connection. The audio quality of a participant's connection.
@@ -1070,6 +1074,42 @@ type ParticipantsEvent struct {
 	Joined  []Participant `json:"joined"`
 	Updated []Participant `json:"updated"`
 	Left    []Departure   `json:"left"`
+}
+
+// PermissionScope is the protocol's PermissionScope. What a user may do on the server, or in each of some rooms.
+type PermissionScope struct {
+	// The rooms' names. Absent for the server.
+	Rooms []string `json:"rooms"`
+	// The actions of the access policy that are allowed. Later releases add more. Values: "use_account",
+	// "secure_account", "edit_profile", "control_remotely", "search_users", "list_members", "manage_groups",
+	// "manage_accounts", "manage_bots", "ban_moderators", "manage_server", "set_server_rules", "inspect_server",
+	// "handle_user_data", "handle_accounts", "read", "remove_own", "write", "whisper", "open_direct",
+	// "create_group_chat", "chat", "post_in_room", "moderate_messages", "set_commands", "manage_emoji",
+	// "skip_slow_mode", "purge_everywhere", "remove_from_group_chat", "report", "review_room_reports",
+	// "review_reports", "record", "stop_recording", "read_captions", "send_captions", "caption_others", "transcribe",
+	// "use_speech_service", "transcribe_from_outside", "broadcast", "view_broadcast", "end_broadcast", "stream",
+	// "unmute_stream", "use_session", "listen", "listen_as_program", "listen_as_host", "open_audio", "see_pin",
+	// "call_phones", "rename_caller", "enter", "speak", "voice_whisper", "play_sounds", "add_sounds", "invite",
+	// "moderate", "server_mute", "promote", "manage_room", "revoke_grants", "remove_room", "assign_roles",
+	// "create_room", "arrange_rooms", "time_out", "discover", "attend", "set_own_rules", "rename", "list_rooms",
+	// "list_users", "call", "manage_calls".
+	Actions []string `json:"actions"`
+	// Those of `actions` that restrict a user, and also apply to a server moderator. Values: "moderate", "server_mute",
+	// "moderate_messages", "time_out", "manage_accounts".
+	AgainstModerators []string `json:"againstModerators"`
+	// The same for an owner. Values: "moderate", "server_mute", "moderate_messages", "time_out", "manage_accounts".
+	AgainstOwners []string `json:"againstOwners"`
+}
+
+// Permissions is the params of the notification permissions. The actions that the access policy allows a session.
+type Permissions struct {
+	// The actions that need no room.
+	Server PermissionScope `json:"server"`
+	// The actions in the session's room. Absent outside a room.
+	Room *PermissionScope `json:"room"`
+	// The actions, from outside, in the persistent rooms that the user hosts or moderates. A notification leaves it out
+	// if it has not changed.
+	Hosted []PermissionScope `json:"hosted"`
 }
 
 // Person is the protocol's Person. A user, with or without an account.

@@ -10,6 +10,7 @@ import (
 	"hubbub/api/objects"
 	"hubbub/api/online"
 	"hubbub/service/user/accounts"
+	"hubbub/service/user/permissions"
 	"hubbub/service/user/userstate"
 	"hubbub/service/voice/call"
 )
@@ -23,6 +24,8 @@ type Greeter struct {
 	Home func(ctx context.Context, who identity.Identity, origin string) *accounts.Home
 	// UserState must not block. It is nil without a database.
 	UserState func(*online.Client) userstate.Object
+	// Permissions subscribes a client that has asked for them, and is nil for others. It may take a room's lock.
+	Permissions func(*online.Client) *permissions.Object
 
 	Phone       bool // the server takes phone calls
 	Transcribes bool // the server has a speech-to-text service
@@ -42,6 +45,8 @@ type connectResult struct {
 	Home *accounts.Home `json:"home,omitempty"`
 	// Absent without a database.
 	UserState *userstate.Object `json:"userState,omitempty"`
+	// What the session may do, if `permissions` was set.
+	Permissions *permissions.Object `json:"permissions,omitempty"`
 }
 
 // ResultType returns the type of the results of Greet.
@@ -55,6 +60,7 @@ func (g Greeter) Greet(
 	if g.Home != nil {
 		result.Home = g.Home(ctx, by.Identity, by.Origin)
 	}
+	result.Permissions = g.Permissions(c)
 	g.Calls(ctx, c, func(calls []call.Object) {
 		// Notifications are discarded until the reply, so what they would update is read last.
 		result.Session, result.Calls = session(), calls

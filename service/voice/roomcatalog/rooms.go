@@ -84,6 +84,7 @@ type Rooms struct {
 	rate *quota.NetworkLimiter // changes, by network
 
 	current atomic.Pointer[catalog]
+	hosts   atomic.Pointer[hostIndex]
 	mirror  *mirror.Mirror
 
 	mu sync.Mutex // held while current is replaced

@@ -79,6 +79,7 @@ func (r *Rooms) markSuspended() (affected []string) {
 		}
 	}
 	r.current.Store(&next.catalog)
+	r.cfg.Changed() // a suspension can end with a timeout, which nothing else announces
 	return affected
 }
 

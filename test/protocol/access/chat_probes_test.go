@@ -93,7 +93,7 @@ func chatProbes() []probe {
 		{name: "pin", params: `"conversation":"$direct","seq":1,"pinned":true`, right: may(everyone, timeout|block)},
 		{
 			name: "open_conversation", params: `"users":["$peer","third"],"name":"$new"`,
-			right: may(granted.and(members), timeout|block), also: also(policy.CreateGroupChat),
+			right: may(granted.and(members), timeout|block), also: also(policy.CreateGroupChat, policy.Whisper),
 		},
 		{name: "post", params: `"conversation":"$group","text":"hi"`, right: inGroup},
 		{name: "edit", params: ownPost + `,"text":"$new"`, right: inGroup},

@@ -29,6 +29,7 @@ func (c *community) checkInvariants(rt *rapid.T) {
 			require.False(rt, m.isConnected() || m.connect().ok(), "%s is excluded but connected", m)
 		}
 	}
+	c.checkPermissions(rt)
 	c.checkWriters(rt)
 	c.checkCredentials(rt)
 	c.checkReaders(rt)

@@ -85,7 +85,7 @@ func declarations(t *testing.T) (map[string]policy.Action, map[string]wire.Flags
 // situations.
 func TestMatrix(t *testing.T) {
 	t.Parallel()
-	_, methods := declarations(t)
+	declared, methods := declarations(t)
 	all := allSituations()
 	if testing.Short() {
 		all = sampleSituations()
@@ -93,6 +93,8 @@ func TestMatrix(t *testing.T) {
 	for _, s := range all {
 		t.Run(s.String(), func(t *testing.T) {
 			testWorld(t, s, func(w *world) {
+				w.agreement = agreement{declared, make(map[policy.Action]string)}
+				defer w.agreement.check(w)
 				for _, p := range probes() {
 					flags, isMethod := methods[p.name]
 					overSocket := isMethod && w.actor.isConnected()
@@ -123,7 +125,9 @@ func (w *world) run(p probe, overHTTP bool) {
 	case overHTTP:
 		w.last = w.actor.callOverHTTP(p.name, w.params(p.params))
 	default:
+		compare := w.agreement.before(w, p)
 		w.last, transport = w.actor.call(p.name, w.params(p.params)), "WebSocket"
+		compare(w.last)
 	}
 	if want := p.violation(s, w.last); want != "" {
 		w.t.Errorf("%s %s%s | %s over %s | got %s, want %s", p.name, p.path, p.params, s, transport, w.last, want)
@@ -135,8 +139,7 @@ func (w *world) run(p probe, overHTTP bool) {
 
 // violation returns what was expected instead of a response, or "" if it is right.
 func (p probe) violation(s situation, got response) (want string) {
-	concealed := got.Code == http.StatusNotFound && strings.Contains(got.Message, "room not found")
-	outside := got.Code == http.StatusConflict && strings.Contains(got.Message, "not in a room")
+	concealed, outside := got.isConcealed(), got.isOutside()
 	unauthorized, hidden := got.Code == http.StatusUnauthorized, p.refusal != 0 && got.Code == p.refusal
 	refused := concealed || outside || hidden || unauthorized || got.Code == http.StatusForbidden
 	stoppedBy := s.restriction & p.right.stoppedBy
@@ -162,6 +165,14 @@ func (p probe) violation(s situation, got response) (want string) {
 		return "admission"
 	}
 	return ""
+}
+
+func (r response) isConcealed() bool {
+	return r.Code == http.StatusNotFound && strings.Contains(r.Message, "room not found")
+}
+
+func (r response) isOutside() bool {
+	return r.Code == http.StatusConflict && strings.Contains(r.Message, "not in a room")
 }
 
 // explains reports whether a refusal has the restriction's field.

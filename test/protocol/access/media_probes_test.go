@@ -62,11 +62,12 @@ func mediaProbes() []probe {
 		{
 			name: "record", params: `"room":"tea","recording":true,"transcript":true`,
 			right: asHost(hosts.and(members), timeout|textOnly|roomBan),
-			also:  also(policy.Transcribe, policy.UseSpeechService), after: stop,
+			also:  also(policy.Record, policy.Transcribe, policy.UseSpeechService), after: stop,
 		},
 		{
 			name: "record", params: `"recording":true`, right: may(present.and(speakers), timeout|textOnly),
 			before: setRoom(`"record":"all"`), after: func(w *world) { stop(w); setRoom(`"record":"hosts"`)(w) },
+			also: also(policy.Record),
 		},
 		{name: "record", params: `"room":"tea","recording":false`, right: asHost(hosts, roomBan)},
 
@@ -128,7 +129,7 @@ func mediaProbes() []probe {
 		session("DELETE /v1/whep/{room}/{session}", 404),
 
 		{name: "set_dial_in", params: `"room":"tea","enabled":true`, right: phoning, refusal: 409},
-		{name: "dial_in", params: `"room":"tea"`, right: inviting},
+		{name: "dial_in", params: `"room":"tea"`, right: inviting, also: also(policy.Invite)},
 		{
 			name: "replace_pin", params: `"room":"tea"`, right: phoning, refusal: 409,
 			before: func(w *world) { w.boss.call("set_dial_in", w.params(`"room":"tea","enabled":true`)) },

@@ -125,7 +125,7 @@ func (u *user) connect() response {
 	}})
 	require.NoError(u.t, err)
 	hello, err := session.Connect(u.t.Context(),
-		client.ConnectParams{Token: u.token, Name: u.name, Guest: u.guest, Conversations: true})
+		client.ConnectParams{Token: u.token, Name: u.name, Guest: u.guest, Conversations: true, Permissions: true})
 	if err != nil {
 		session.Abort()
 		return u.responseOf(err)

@@ -35,6 +35,8 @@ type world struct {
 	values map[string]string // of the probes' placeholders
 	serial int
 	last   response // of the latest probe
+
+	agreement agreement
 }
 
 // testWorld runs a parallel test in a new world.

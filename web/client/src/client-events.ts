@@ -1,6 +1,7 @@
 import type { ConnectionState, Ended, StateDetail } from "./core/options.js";
 import type { Call, Home, MovedEvent, Person, RoomSettingsEvent, Whisper } from "./core/protocol.js";
 import type { Aside } from "./media/asides.js";
+import type { PermissionSet } from "./permissions.js";
 
 export type ClientEvents = {
   state: (state: ConnectionState, detail: StateDetail) => void;
@@ -21,6 +22,8 @@ export type ClientEvents = {
    * connection.
    */
   person: (person: Person) => void;
+  /** `Client.permissions` has changed. */
+  permissions: (permissions: PermissionSet | undefined) => void;
   /** `Client.roomSettings` has changed. */
   roomSettings: (settings: RoomSettingsEvent) => void;
   /** A host asks us to `join` another room. See `ClientOptions.moves`. */

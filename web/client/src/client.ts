@@ -47,6 +47,7 @@ import type { Room } from "./room.js";
 import type { NotifyFn, RequestFn, ServerNotification } from "./connection/rpc-types.js";
 import { Session } from "./connection/session.js";
 import { Broadcasts } from "./broadcasts.js";
+import { PermissionSet } from "./permissions.js";
 import { Phone } from "./phone.js";
 import { Sounds } from "./sounds.js";
 import { Timeouts } from "./timeouts.js";
@@ -96,6 +97,7 @@ export class Client extends Emitter<ClientEvents> {
   #stopListening: (() => void) | undefined;
   readonly #conversationSync: ConversationSync | undefined;
   #roomSettings: RoomSettingsEvent | undefined;
+  #permissions: PermissionSet | undefined;
   /** ID of the last `moved` notification, which may be delivered twice. */
   #lastMove = "";
 
@@ -108,6 +110,9 @@ export class Client extends Emitter<ClientEvents> {
         this.#calls.restore(welcome.calls, welcome.resumed);
         this.asides.connectionChanged();
         this.ownState.restore(welcome.userState);
+        this.#permit(
+          welcome.permissions && PermissionSet.resumed(welcome.permissions, this.#permissions, this.room?.name),
+        );
         this.emit("home", welcome.home);
       },
       notification: (link, ...notification) => this.#dispatch(link, ...notification),
@@ -194,7 +199,12 @@ export class Client extends Emitter<ClientEvents> {
     return this.#session.known?.limits;
   }
 
-  /** The user's permissions, once connected. */
+  /** What the user may do; see `ClientOptions.permissions`. Undefined until connected, and on a server before v0.2.0. */
+  get permissions(): PermissionSet | undefined {
+    return this.#permissions;
+  }
+
+  /** The grants of the user's token, once connected. */
   get grants(): Grants | undefined {
     return this.#session.known?.grants;
   }
@@ -389,6 +399,7 @@ export class Client extends Emitter<ClientEvents> {
 
   #entered(room: Room): void {
     if (this.asides.takePressed()) room.setMuted(true).catch(() => undefined); // it is muted locally at once
+    room.on("left", () => this.#permit(this.#permissions?.without(room.name)));
     room.onhearing = () => this.asides.apply();
     room.whisperAudience = () => this.asides.audience;
     // The server cannot tell whom an encrypted whisper is for, so blocks are enforced here.
@@ -396,6 +407,10 @@ export class Client extends Emitter<ClientEvents> {
     if (room.key !== undefined) this.asides.connectionChanged(); // those from before are not encrypted
     this.asides.apply();
     this.files.giveWay();
+  }
+
+  #permit(permissions: PermissionSet | undefined): void {
+    if (permissions !== this.#permissions) this.emit("permissions", (this.#permissions = permissions));
   }
 
   #hasBlocked(user: string): boolean {
@@ -447,6 +462,7 @@ export class Client extends Emitter<ClientEvents> {
     if (method === "aside") return this.asides.receive(params.aside);
     if (method === "rooms") return this.roomList.receive(params);
     if (method === "moved") return this.#moved(params);
+    if (method === "permissions") return this.#permit(new PermissionSet(params, this.#permissions));
     if (method === "room_settings") {
       this.#roomSettings = params;
       return this.emit("roomSettings", params);

@@ -127,6 +127,8 @@ export type { CheckFinding, CheckResult, DataCheck } from "./core/protocol.js";
 export type { AuditEntry, LiveParticipant, LiveRoom, LoadSample, NodeStatus, ServerStatus } from "./core/protocol.js";
 export type { BotChange, Bots, MadeBot } from "./bots.js";
 export type { LastingRooms, RoomSettings } from "./lasting-rooms.js";
+export { PermissionSet } from "./permissions.js";
+export type { Action, ActionTarget } from "./permissions.js";
 export { OwnState } from "./own-state.js";
 export type { OwnStateEvents, Status } from "./own-state.js";
 export { ServerEmoji } from "./emoji.js";

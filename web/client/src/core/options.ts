@@ -48,6 +48,8 @@ export interface ClientOptions {
   moves?: boolean;
   /** Accepts remote control. The application must handle the `pushToTalk` and `toggle` events of `Client.ownState`. */
   remote?: boolean;
+  /** Enables `Client.permissions`, which the server keeps current. */
+  permissions?: boolean;
   /**
    * One voice session per person. When this client joins a room, places a call or answers one, the user's other
    * exclusive clients leave their rooms on all devices, as do those in this browser's other tabs. Their rooms emit

@@ -522,6 +522,8 @@ export interface ConnectResult {
   readonly home?: Home;
   /** Absent without a database. */
   readonly userState?: UserState;
+  /** What the session may do, if `permissions` was set. */
+  readonly permissions?: Permissions;
 }
 
 /** The audio quality of a participant's connection. */
@@ -1508,6 +1510,31 @@ export interface PasskeysResult {
 
 export interface PeopleResult {
   readonly people: readonly PublicProfile[];
+}
+
+/** What a user may do on the server, or in each of some rooms. */
+export interface PermissionScope {
+  /** The rooms' names. Absent for the server. */
+  readonly rooms?: readonly string[];
+  /** The actions of the access policy that are allowed. Later releases add more. */
+  readonly actions: readonly ("use_account" | "secure_account" | "edit_profile" | "control_remotely" | "search_users" | "list_members" | "manage_groups" | "manage_accounts" | "manage_bots" | "ban_moderators" | "manage_server" | "set_server_rules" | "inspect_server" | "handle_user_data" | "handle_accounts" | "read" | "remove_own" | "write" | "whisper" | "open_direct" | "create_group_chat" | "chat" | "post_in_room" | "moderate_messages" | "set_commands" | "manage_emoji" | "skip_slow_mode" | "purge_everywhere" | "remove_from_group_chat" | "report" | "review_room_reports" | "review_reports" | "record" | "stop_recording" | "read_captions" | "send_captions" | "caption_others" | "transcribe" | "use_speech_service" | "transcribe_from_outside" | "broadcast" | "view_broadcast" | "end_broadcast" | "stream" | "unmute_stream" | "use_session" | "listen" | "listen_as_program" | "listen_as_host" | "open_audio" | "see_pin" | "call_phones" | "rename_caller" | "enter" | "speak" | "voice_whisper" | "play_sounds" | "add_sounds" | "invite" | "moderate" | "server_mute" | "promote" | "manage_room" | "revoke_grants" | "remove_room" | "assign_roles" | "create_room" | "arrange_rooms" | "time_out" | "discover" | "attend" | "set_own_rules" | "rename" | "list_rooms" | "list_users" | "call" | "manage_calls")[];
+  /** Those of `actions` that restrict a user, and also apply to a server moderator. */
+  readonly againstModerators?: readonly ("moderate" | "server_mute" | "moderate_messages" | "time_out" | "manage_accounts")[];
+  /** The same for an owner. */
+  readonly againstOwners?: readonly ("moderate" | "server_mute" | "moderate_messages" | "time_out" | "manage_accounts")[];
+}
+
+/** The actions that the access policy allows a session. */
+export interface Permissions {
+  /** The actions that need no room. */
+  readonly server: PermissionScope;
+  /** The actions in the session's room. Absent outside a room. */
+  readonly room?: PermissionScope;
+  /**
+   * The actions, from outside, in the persistent rooms that the user hosts or moderates. A
+   * notification leaves it out if it has not changed.
+   */
+  readonly hosted?: readonly PermissionScope[];
 }
 
 /** A user, with or without an account. */
@@ -2794,6 +2821,11 @@ export interface Methods {
        * server mute.
        */
       readonly separateScreenAudio?: boolean | null;
+      /**
+       * Asks for the actions that the session may take, in the result and in `permissions`
+       * notifications.
+       */
+      readonly permissions?: boolean | null;
       /** The client's `{name, version}`. The server ignores it. */
       readonly client?: unknown;
     };
@@ -4934,6 +4966,11 @@ export interface Methods {
 export interface Notices {
   /** The client should open a new connection and then close this one. */
   readonly reconnect: ReconnectNotice;
+  /**
+   * What the session may do has changed, or it has joined a room. Sent only to clients that set
+   * `permissions` in `connect`.
+   */
+  readonly permissions: Permissions;
   /** A participant joined the room. */
   readonly participant_joined: ParticipantEvent;
   /** A participant's state changed. */
