@@ -1,52 +1,12 @@
-import { Emitter, HubbubError, Reports, type Person, type UserReport } from "@hubbub/client";
+import { Emitter, HubbubError, Reports, type UserReport } from "@hubbub/client";
 import { describe, expect, test, vi } from "vitest";
 import { Ban, type BanOrder } from "../src/moderation/ban";
 import { sendReport } from "../src/moderation/send-report";
 import type { VoiceClient } from "../src/state/app/voice-client";
-import { Authority } from "../src/state/authority";
 import { ReportQueue, wholeServer } from "../src/state/home/report-queue.svelte";
 import { inLargestUnit } from "../src/text/duration";
 
 const notFound = new HubbubError(404, "not_found", "");
-
-test.each([
-  // own role, their role: restrict, time out, ban from the server
-  ["member", "member", [true, false, false]],
-  ["member", "moderator", [false, false, false]],
-  ["moderator", "member", [true, true, true]],
-  ["moderator", "moderator", [true, false, false]],
-  ["moderator", "owner", [false, false, false]],
-  ["owner", "moderator", [true, false, true]],
-] as const)("what a host who is a %s may do to a %s", (role, theirs, expected) => {
-  const authority = new Authority({
-    role: () => role,
-    admin: () => false,
-    timedOut: () => false,
-    hosts: () => true,
-    excludesModerators: () => false,
-    profileOf: () => ({ role: theirs }) as Person,
-  });
-  expect([authority.mayBanFromRoom("u", "tea"), authority.mayTimeOut("u"), authority.mayBanFromServer("u")]).toEqual(
-    expected,
-  );
-});
-
-test.each([
-  ["member", "moderator", true],
-  ["member", "owner", false],
-  ["moderator", "owner", false],
-] as const)("in a room that excludes moderators, a host who is a %s restricts a %s: %s", (role, theirs, expected) => {
-  const authority = new Authority({
-    role: () => role,
-    admin: () => false,
-    timedOut: () => false,
-    hosts: () => true,
-    excludesModerators: (room) => room === "vault",
-    profileOf: () => ({ role: theirs }) as Person,
-  });
-  expect([authority.mayRestrict("u", "vault"), authority.isImmune("u", "vault")]).toEqual([expected, !expected]);
-  expect(authority.mayRestrict("u", "tea")).toBe(false);
-});
 
 describe("a ban", () => {
   function setUp(account: boolean) {

@@ -1,7 +1,8 @@
 <script lang="ts">
   import type { Account, Accounts } from "@hubbub/client";
   import { useConfirm } from "../state/use-confirm";
-  import { useConnection, useHome, usePage, usePeople } from "../state/context";
+  import { useConnection, usePage, usePeople } from "../state/context";
+  import { useAuthority } from "../state/use-authority";
   import Icon from "../ui/Icon.svelte";
   import Avatar from "../ui/Avatar.svelte";
   import FormError from "../ui/FormError.svelte";
@@ -14,7 +15,6 @@
   import { dataWords } from "../i18n/data-words";
   import CreatedLink from "./CreatedLink.svelte";
   import DataRequest from "./DataRequest.svelte";
-  import { mayManage } from "./member-selection.svelte";
 
   interface Props {
     person: Account;
@@ -32,7 +32,6 @@
   const { language } = usePage();
   const people = usePeople();
   const connection = useConnection();
-  const home = useHome();
   const confirm = useConfirm();
   const t = $derived(language.t.house);
   const attempt = new FormRequest(() => language.t.account.problem);
@@ -44,7 +43,8 @@
   const data = $derived(dataWords(language.locale));
 
   const disabled = $derived(person.state === "disabled");
-  const manageable = $derived(mayManage(home.account, person));
+  const authority = useAuthority();
+  const manageable = $derived(authority.mayManage(person));
   const { members, reset: resetWords } = $derived(cleanupWords(language.locale));
   const joined = $derived(members.joined(language.when.ago(person.createdAt, Date.now())));
   const invite = $derived(person.invite && members.invite(inviteCode(person.invite.id)));

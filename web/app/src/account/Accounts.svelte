@@ -3,6 +3,7 @@
   import { onMount, tick, untrack } from "svelte";
   import { useConfirm } from "../state/use-confirm";
   import { useConnection, useHome, usePage, usePeople } from "../state/context";
+  import { useAuthority } from "../state/use-authority";
   import { cleanupWords } from "../i18n/cleanup-words";
   import BanDialog from "../moderation/BanDialog.svelte";
   import { inviteCode } from "../text/invite-code";
@@ -10,7 +11,7 @@
   import FormError from "../ui/FormError.svelte";
   import Row from "../ui/Row.svelte";
   import SelectField from "../ui/SelectField.svelte";
-  import { mayManage, MemberSelection } from "./member-selection.svelte";
+  import { MemberSelection } from "./member-selection.svelte";
   import AccountRow from "./AccountRow.svelte";
   import { FormRequest } from "../state/app/form-request.svelte";
 
@@ -46,7 +47,8 @@
   const orders = ["login", "joined", "invite"] as const;
   let order = $state<(typeof orders)[number]>("login");
   const query = $derived({ order, ...(search.trim() && { search: search.trim() }) });
-  const selection = new MemberSelection(() => home.account);
+  const { mayManage } = useAuthority();
+  const selection = new MemberSelection(mayManage);
   let banning = $state.raw<readonly Account[]>();
 
   onMount(async () => {
@@ -142,7 +144,7 @@
                 type="checkbox"
                 data-testid="select-waiting"
                 aria-label={words.select(people.label(person))}
-                disabled={!mayManage(home.account, person)}
+                disabled={!mayManage(person)}
                 checked={selection.has(person)}
                 onclick={({ shiftKey }) => selection.toggle(person, waiting, shiftKey)}
               />

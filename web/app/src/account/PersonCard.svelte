@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { CallMedia, User } from "@hubbub/client";
-  import { useCalls, useHome, useOptionalRoomPart, usePage, usePeople } from "../state/context";
+  import { useCalls, useConnection, useHome, useOptionalRoomPart, usePage, usePeople } from "../state/context";
   import { currentDialogCloser, openAccount } from "../state/app/global-dialogs.svelte";
   import { openComposer } from "../state/room/open-composer.svelte";
   import { isGatewayUser } from "../text/gateway-user";
@@ -15,6 +15,7 @@
   let { person, anchor }: { person: User; anchor: HTMLElement } = $props();
   const onclose = currentDialogCloser();
   const { language, titles } = usePage();
+  const connection = useConnection();
   const home = useHome();
   const calls = useCalls();
   const people = usePeople();
@@ -43,9 +44,7 @@
 
   const isAgent = $derived(roster?.people.some(({ user, agent }) => agent && user === person.id));
   /** Whether the user can voice whisper to them, in any room. A voice agent hears no whispers. */
-  const mayWhisper = $derived(
-    place && !isAgent && permissions?.mayWhisper && !roomInfo?.inCall && !roster?.listener && !roster?.self.serverMuted,
-  );
+  const mayWhisper = $derived(place && !isAgent && permissions?.may("voice_whisper") && !roomInfo?.inCall);
 
   function call(media: CallMedia) {
     void calls.place(person, media);
@@ -94,7 +93,7 @@
         class="button round"
         title={t.call.audio}
         aria-label={t.call.callName(name)}
-        disabled={calls.busy}
+        disabled={calls.busy || !connection.may("call")}
         onclick={() => call("audio")}
       >
         <Icon name="phone" size={20} />
@@ -105,7 +104,7 @@
           class="button round"
           title={t.call.video}
           aria-label={t.call.videoName(name)}
-          disabled={calls.busy}
+          disabled={calls.busy || !connection.may("call")}
           onclick={() => call("video")}
         >
           <Icon name="video" size={20} />

@@ -1,20 +1,15 @@
 import type { Account } from "@hubbub/client";
 import { SvelteMap } from "svelte/reactivity";
 
-/** Owners manage everyone else, moderators only members. */
-export function mayManage(viewer: Account | undefined, { id, role = "member" }: Account): boolean {
-  return id !== viewer?.id && (viewer?.role === "owner" || role === "member");
-}
-
 /** The accounts that a moderator has ticked. It outlasts a change of the list's search or order. */
 export class MemberSelection {
   readonly #chosen = new SvelteMap<string, Account>();
-  readonly #viewer: () => Account | undefined;
+  readonly #mayManage: (person: Account) => boolean;
   /** The ID of the account that was toggled last. */
   #anchor: string | undefined;
 
-  constructor(viewer: () => Account | undefined) {
-    this.#viewer = viewer;
+  constructor(mayManage: (person: Account) => boolean) {
+    this.#mayManage = mayManage;
   }
 
   get all(): readonly Account[] {
@@ -27,7 +22,7 @@ export class MemberSelection {
 
   /** Disabled accounts count, since what they did may still be there. */
   add(people: readonly Account[]): void {
-    for (const person of people) if (mayManage(this.#viewer(), person)) this.#chosen.set(person.id, person);
+    for (const person of people) if (this.#mayManage(person)) this.#chosen.set(person.id, person);
   }
 
   remove({ id }: Account): void {

@@ -27,6 +27,7 @@
   const t = $derived(language.t.broadcast);
   const words = $derived(listenWords(language.locale));
   const attempt = new FormRequest(() => language.t.account.problem);
+  const mayCreate = $derived(connection.may("broadcast", roomInfo.name));
   const id = $props.id();
 
   const broadcasts = $derived(connection.client?.broadcasts);
@@ -122,6 +123,7 @@
             data-testid="listen-link-switch"
             aria-describedby="{id}-link"
             checked={settings.listenToken !== undefined}
+            disabled={!mayCreate && settings.listenToken === undefined}
             onchange={switchLink}
           />
           {t.link.title}
@@ -175,7 +177,7 @@
           {#each settings.listeners as { user } (user.id)}
             <div class="key" data-testid="broadcast-listener">
               <strong class="cut"><PersonName person={user} /></strong>
-              {#if authority.mayRestrict(user.id, roomInfo.name)}
+              {#if authority.may("moderate", user.id, roomInfo.name)}
                 <button
                   type="button"
                   class="button"
@@ -238,7 +240,9 @@
             testid="stream-name"
             bind:value={name}
           />
-          <button type="submit" class="button primary" data-testid="create-stream-key">{t.keys.create}</button>
+          <button type="submit" class="button primary" data-testid="create-stream-key" disabled={!mayCreate}>
+            {t.keys.create}
+          </button>
         </form>
       </section>
       {#if !connection.client?.roomList?.rooms.get(roomInfo.name)?.lasting}<p class="hint">{t.ephemeral}</p>{/if}

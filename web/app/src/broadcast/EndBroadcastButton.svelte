@@ -10,9 +10,7 @@
   const confirm = useConfirm();
   const roomInfo = $derived.by(useRoomPart("roomInfo"));
   const capture = $derived.by(useRoomPart("capture"));
-  const roster = $derived.by(useRoomPart("roster"));
   const t = $derived(listenWords(page.language.locale));
-  const isHost = $derived(roster.self.role === "host" || connection.isAdmin);
 
   async function end() {
     const [room, { end, unsaved }] = [roomInfo.name, t];
@@ -22,7 +20,7 @@
   }
 </script>
 
-{#if isHost && roster.self.timedOut && capture.broadcast?.public}
+{#if connection.may("end_broadcast", roomInfo.name) && capture.broadcast?.public}
   <button
     type="button"
     class="icon-button"

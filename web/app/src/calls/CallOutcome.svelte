@@ -38,7 +38,7 @@
     // The offer stays if the user declined to join a recorded room.
     if (navigation.place !== place) calls.dismiss();
   }
-  const mayCall = $derived(again !== "" && connection.client !== null && !calls.busy);
+  const mayCall = $derived(again !== "" && connection.client !== null && connection.may("call") && !calls.busy);
 </script>
 
 <aside

@@ -53,7 +53,7 @@
   {:else}
     <p>{t.noDevice}</p>
   {/if}
-  {#if captions && permissions?.mayModerate && roomInfo?.inCall === false}
+  {#if captions && roomInfo && permissions?.mayModerate}
     {#key captions}<RoomCaptionForm {captions} encrypted={roomInfo.key !== undefined} />{/key}
   {/if}
 </div>

@@ -37,7 +37,7 @@
     {#if roomInfo.inCall}<CallChatNotice />{/if}
   </div>
   {#key chat.kept}
-    <MessageLog {chat} room={chat} mayDelete={permissions.mayModerate}>
+    <MessageLog {chat} room={chat} mayDelete={permissions.may("moderate_messages")}>
       {#snippet empty()}
         <Icon name="chat" size={34} />
         <p>{t.empty}</p>
@@ -47,7 +47,7 @@
       {/snippet}
     </MessageLog>
   {/key}
-  <WriteGuard {chat} hostsOnly={roomInfo.settings?.announcement && !permissions.mayModerate && !chat.target}>
+  <WriteGuard {chat} hostsOnly={roomInfo.settings?.announcement && !permissions.may("chat") && !chat.target}>
     <Composer {chat} room={chat} {others} {placeholder} />
   </WriteGuard>
 </aside>

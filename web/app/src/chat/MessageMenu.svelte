@@ -32,9 +32,11 @@
   const home = useHome();
   const authority = useAuthority();
   const connection = useConnection();
-  const mayWrite = $derived(connection.userState?.timeoutUntil === undefined);
+  const mayWrite = $derived(connection.may("write"));
   const author = $derived({ id: entry.user, name: entry.name });
-  const mayRemove = $derived(entry.own || (mayDelete && authority.mayRestrict(entry.user, chat.conversation?.room)));
+  const mayRemove = $derived(
+    entry.own || (mayDelete && authority.may("moderate_messages", entry.user, chat.conversation?.room)),
+  );
   const t = $derived(page.language.t.chat);
   const quick = ["👍️", "❤️", "😂", "🎉", "😮", "🙏"];
   let asking = $state<"delete" | "preview" | "reactions" | null>(null);

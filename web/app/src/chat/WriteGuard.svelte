@@ -17,6 +17,7 @@
   const connection = useConnection();
   const t = $derived(page.language.t);
   const until = $derived(connection.userState?.timeoutUntil);
+  const paused = $derived(Boolean(connection.home?.pausedAfter) && !connection.may("write"));
   const deleted = $derived(chat.conversation !== undefined && isWithDeletedUser(chat.conversation));
   const blocked = $derived(
     chat.conversation?.kind === "direct"
@@ -25,7 +26,7 @@
   );
 </script>
 
-{#if until || blocked || deleted || hostsOnly || connection.isPaused}
+{#if until || blocked || deleted || hostsOnly || paused}
   <p role="status" data-testid="cannot-write">
     {until
       ? page.describeTimeout(connection.userState)

@@ -22,7 +22,7 @@
   const group = $derived(conversation.kind === "group");
   let step = $state<"menu" | "add" | "leave" | { remove: User }>("menu");
   const words = $derived(page.language.t.moderation.group);
-  const mayRemove = $derived(conversation.owner === home.account?.id && !connection.userState?.timeoutUntil);
+  const mayRemove = $derived(conversation.owner === home.account?.id && connection.may("remove_from_group_chat"));
   // svelte-ignore state_referenced_locally -- initial value
   let name = $state(conversation.name);
 

@@ -49,7 +49,7 @@
 {#if refusal}
   <div class="recorded">
     <JoinDenied {refusal} room={titles.of(name)} accounts={false} />
-    {#if home.isModerator && refusal === "key_required"}<CloseRoomButton room={name} />{/if}
+    {#if home.moderates(name) && refusal === "key_required"}<CloseRoomButton room={name} />{/if}
   </div>
 {:else if keys.isUnusable(name)}<div class="recorded"><DefaultRoomKey /></div>
 {:else if keys.isExposed(name)}<div class="recorded"><ExposedKeyNotice /></div>

@@ -22,7 +22,7 @@
   {/if}
 {/snippet}
 
-{#if home.isModerator && connection.home?.pausedAfter}
+{#if home.mayManageAccounts && connection.home?.pausedAfter}
   <div class="paused" data-testid="newcomers-paused">
     <Icon name="pause" size={20} />
     <span role="status">{t.newcomers.paused}</span>

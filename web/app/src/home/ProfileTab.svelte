@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { useHome, usePage } from "../state/context";
+  import { useConnection, useHome, usePage } from "../state/context";
   import Icon, { type IconName } from "../ui/Icon.svelte";
   import Avatar from "../ui/Avatar.svelte";
   import SignOut from "../account/SignOut.svelte";
@@ -14,6 +14,7 @@
 
   /** A phone's profile tab. */
   const { language } = usePage();
+  const connection = useConnection();
   const home = useHome();
   const t = $derived(language.t);
 </script>
@@ -32,8 +33,8 @@
       {@render item("pencil", t.home.profile, "own-account", openAccount)}
       {@render item("gear", t.controls.settings, "home-settings", () => openSettings())}
       {@render item("broadcast", t.home.connectionTest, "connection-test", openConnectionTest)}
-      {#if home.isModerator}{@render item("gear", t.sidebar.serverSettings, "people", openPeople)}{/if}
-      {#if home.account.role === "owner"}{@render item("pulse", t.admin.title, "admin", openAdmin)}{/if}
+      {#if home.mayManageAccounts}{@render item("gear", t.sidebar.serverSettings, "people", openPeople)}{/if}
+      {#if connection.may("inspect_server")}{@render item("pulse", t.admin.title, "admin", openAdmin)}{/if}
     </ul>
     <div><SignOut /></div>
   </section>

@@ -154,7 +154,9 @@
       <p class="ended" role="alert" data-testid="voice-ended" data-reason={ended}>
         {#if ended && navigation.place.kind === "ended"}<strong>{language.t.ended[ended].title}</strong>
           {describeEnd(page, navigation.place)}{:else}{rooms.error}{/if}
-        {#if home.isModerator && (ended === "key_changed" || ended === "wrong_key")}<CloseRoomButton room={name} />{/if}
+        {#if home.moderates(name) && (ended === "key_changed" || ended === "wrong_key")}<CloseRoomButton
+            room={name}
+          />{/if}
       </p>
     {/if}
     {#if !room?.lasting?.textOnly && !banned && missing !== "closed"}<JoinBar {name} {room} />{/if}
@@ -168,9 +170,9 @@
         {seq}
         people={() => room?.people ?? []}
         placeholder={t.write(`#${titles.of(name)}`)}
-        mayDelete={mayManage}
+        mayDelete={connection.may("moderate_messages", name)}
         slowMode={room?.lasting?.slowMode}
-        hostsOnly={room?.lasting?.announcement && !mayManage}
+        hostsOnly={room?.lasting?.announcement && !connection.may("post_in_room", name)}
       >
         {#snippet empty()}
           <Icon name="chat" size={34} />

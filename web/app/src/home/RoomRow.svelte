@@ -14,7 +14,6 @@
   const { language, titles } = usePage();
   const home = useHome();
   const navigation = useNavigation();
-  const roomInfo = $derived.by(useOptionalRoomPart("roomInfo"));
   const roster = $derived.by(useOptionalRoomPart("roster"));
   const permissions = $derived.by(useOptionalRoomPart("permissions"));
   const hostActions = $derived.by(useOptionalRoomPart("hostActions"));
@@ -37,7 +36,7 @@
   const count = $derived(textOnly ? 0 : joined && roster ? roster.people.length : room.participants);
 
   /** Whether the user may move participants out of the joined room. */
-  const mayMove = $derived(permissions?.mayModerate === true && !roomInfo?.inCall);
+  const mayMove = $derived(permissions?.mayModerate === true);
   const accepts = (event: DragEvent) => mayMove && !joined && !textOnly && hasDraggedUser(event);
   let over = $state(false);
   function ondragover(event: DragEvent) {

@@ -58,7 +58,7 @@
 
 {#if menu}
   <ContextMenu at={menu} label={home.serverName} testid="server-menu" onclose={() => (menu = undefined)}>
-    {#if home.isModerator}
+    {#if home.mayManageAccounts}
       <MenuItem icon="invite" testid="invite-people" onclick={() => openServerSettings("invitations")}>
         {t.sidebar.invitePeople}
       </MenuItem>
@@ -73,7 +73,7 @@
         {t.moderation.newcomers.pause}
       </MenuItem>
     {/if}
-    {#if home.account?.role === "owner"}
+    {#if connection.may("inspect_server")}
       <MenuItem icon="pulse" testid="admin" onclick={openAdmin}>{t.admin.title}</MenuItem>
     {/if}
     <hr />

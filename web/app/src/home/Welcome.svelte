@@ -37,7 +37,11 @@
         <Icon name="plus" size={19} />
         {t.newRoom}
       </button>
-      {#if home.isModerator}<button type="button" class="button" onclick={() => openServerSettings("invitations")}>
+      {#if home.mayManageAccounts}<button
+          type="button"
+          class="button"
+          onclick={() => openServerSettings("invitations")}
+        >
           <Icon name="invite" size={19} />
           {language.t.sidebar.invitePeople}
         </button>{/if}

@@ -94,7 +94,7 @@
   <div class="actions">
     {#if stored}
       {@render action(t.visit, "report-visit", visit)}
-      {#if authority.mayRestrict(user.id, room)}
+      {#if authority.may("moderate_messages", user.id, room)}
         {@render action(deleted ? t.deleted : t.delete, "report-delete", remove)}
       {/if}
     {/if}

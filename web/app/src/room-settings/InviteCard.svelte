@@ -150,7 +150,7 @@
     {/if}
     <FormError text={attempt.problem} />
     {#if phone?.available && key === undefined && !lasting?.textOnly}<DialIn {phone} {room} link={link?.url} />{/if}
-    {#if home.isModerator}<button
+    {#if home.mayManageAccounts}<button
         type="button"
         class="button quiet"
         data-testid="invite-accounts"

@@ -78,7 +78,7 @@
       reason === "link" ||
       (reason === "role" && !access?.everyone && (!rank || (rank === "moderator" && room.excludeModerators)))) &&
     user.id !== home.account?.id &&
-    authority.mayRestrict(user.id, room.name);
+    authority.may("moderate", user.id, room.name);
 
   async function remove({ user, reason }: RoomReader) {
     const { removeMember } = language.t.confirm;
@@ -118,7 +118,7 @@
   </div>
   <ul>
     {#each shown.grants.slice(0, grantsShown) as grant (grant.id)}
-      {@const mayRestore = grant.kind !== "sign_up_link" || home.isModerator}
+      {@const mayRestore = grant.kind !== "sign_up_link" || home.mayManageAccounts}
       <GrantRow
         {grant}
         creator={nameOf(grant.by)}

@@ -108,7 +108,7 @@
     />
   </fieldset>
   <div class="pair">
-    {#if home.isModerator}
+    {#if connection.may("arrange_rooms")}
       <Field
         label={words.category}
         testid="room-category"

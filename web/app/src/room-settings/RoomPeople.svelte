@@ -23,6 +23,7 @@
   const confirm = useConfirm();
   const t = $derived(language.t.house.room);
   const attempt = new FormRequest(() => language.t.account.problem);
+  const mayAssign = $derived(!attempt.busy && connection.may("assign_roles", room.name));
 
   const debounceMs = 250;
   const maxShown = 6;
@@ -110,7 +111,7 @@
             data-testid="room-add-person"
             data-name={person.name}
             aria-label={t.addName(profiles.label(person))}
-            disabled={attempt.busy}
+            disabled={!mayAssign}
             onclick={() => add(person)}
           >
             <Avatar {person} size="30px" /> <span><PersonName {person} /></span>
@@ -147,7 +148,7 @@
               class="button"
               data-testid="restore-role"
               aria-label={t.restoreName(profiles.label(user))}
-              disabled={attempt.busy}
+              disabled={!mayAssign}
               onclick={() => set(user.id, role)}
             >
               {t.restore}
@@ -157,9 +158,9 @@
             class="input"
             aria-label={t.roleOf(profiles.label(user))}
             data-testid="room-role"
-            disabled={attempt.busy ||
+            disabled={!mayAssign ||
               person.locked ||
-              (user.id !== home.account?.id && !authority.mayRestrict(user.id, room.name))}
+              (user.id !== home.account?.id && !authority.may("moderate", user.id, room.name))}
             value={role}
             onchange={(event) => changeRole(person, event.currentTarget)}
           >

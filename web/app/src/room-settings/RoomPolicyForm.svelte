@@ -168,7 +168,7 @@
 </form>
 {#if narrowing}<NarrowingDialog {...narrowing} />{/if}
 
-{#if !readonly && part === "settings"}
+{#if part === "settings" && connection.may("remove_room", room.name)}
   <section>
     <button type="button" class="button quiet" data-testid="remove-room" disabled={removal.busy} onclick={remove}>
       <Icon name="bin" size={18} />

@@ -21,7 +21,7 @@
   const t = $derived(language.t.house.room);
   const attempt = new FormRequest(() => language.t.account.problem);
   const room = $derived(home.rooms.get(name)?.lasting);
-  const mayChange = $derived(room?.role === "host" || home.moderates(name));
+  const mayChange = $derived(home.mayManage(name));
   const sections = $derived(
     [
       { id: "settings", label: language.t.organize.general },

@@ -15,7 +15,7 @@
   const label = $derived(language.t.hall.takeDown(users.label(person)));
 </script>
 
-{#if person.role === "speaker" && person.id !== roster.self.id && authority.mayRestrict(person.user, roomInfo.name)}
+{#if person.role === "speaker" && person.id !== roster.self.id && authority.may("moderate", person.user, roomInfo.name)}
   <button
     type="button"
     data-testid="take-down"

@@ -26,9 +26,7 @@
   const capture = $derived.by(useRoomPart("capture"));
   const phone = new MediaQuery(phoneQuery);
   const t = $derived(language.t);
-  const mayRecord = $derived(
-    !roomInfo.inCall && (permissions.mayRecord || (permissions.mayModerate && Boolean(capture.recording))),
-  );
+  const mayRecord = $derived(capture.recording ? permissions.may("stop_recording") : permissions.mayRecord);
 
   let button = $state<HTMLElement>();
   let shown = $state<"menu" | "devices" | "record">();

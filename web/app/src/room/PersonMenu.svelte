@@ -42,10 +42,10 @@
   const hints = $derived(language.t.people.hints);
   const reachable = $derived(!roomInfo.inCall && !isGatewayUser(person.user));
   const authority = useAuthority();
-  const isModerator = $derived(authority.isImmune(person.user, roomInfo.name));
+  const mayServerMute = $derived(authority.may("server_mute", person.user, roomInfo.name));
   const isStream = $derived(person.attributes["source"] === "whip" && isGatewayUser(person.user));
   const phone = $derived(kindOfUser(person.user) === "phone" ? connection.client?.phone : undefined);
-  const mayRestrict = $derived(authority.mayRestrict(person.user, roomInfo.name));
+  const mayRestrict = $derived(authority.may("moderate", person.user, roomInfo.name));
   const sources = ["camera", "screen"] as const;
   const watchLabels = $derived({
     camera: { start: language.t.video.watchCamera, stop: language.t.video.stopWatchingCamera },
@@ -122,6 +122,7 @@
           class="segment"
           aria-pressed={person.role === role}
           data-testid={testid}
+          disabled={role !== "listener" && !permissions.may("promote")}
           onclick={() => person.role !== role && hostActions.moderate(person.id, "role", role)}
         >
           {roleName[role]}
@@ -130,7 +131,7 @@
     </div>
     <p>{hints.role}</p>
   {/if}
-  {#if person.muted && !person.serverMuted && person.attributes["source"] === "whip"}
+  {#if person.muted && !person.serverMuted && person.attributes["source"] === "whip" && permissions.may("unmute_stream")}
     <MenuItem icon="microphone" testid="person-unmute-stream" onclick={unmuteStream}>
       {language.t.broadcast.unmuteStream}
     </MenuItem>
@@ -145,7 +146,7 @@
       {t.mute}
     </MenuItem>
   {/if}
-  {#if !person.timedOut && (person.serverMuted || !isModerator)}
+  {#if !person.timedOut && (person.serverMuted || mayServerMute)}
     <MenuItem
       icon="mute-everyone"
       testid="person-server-mute"
@@ -207,15 +208,15 @@
     <h2><PersonName {person} /></h2>
     {#if own}
       {@render pin()}
-      {#if permissions.mayRename}
+      {#if permissions.may("rename")}
         <MenuItem icon="pencil" onclick={rename}>{t.changeName}</MenuItem>
       {/if}
-      {#if isModerator && person.serverMuted}
+      {#if person.serverMuted && permissions.mayModerate && !mayServerMute}
         <MenuItem icon="mute-everyone" testid="person-server-mute" onclick={() => moderate("server_unmute")}>
           {language.t.safety.serverUnmute}
         </MenuItem>
       {/if}
-      {#if permissions.mayModerate && !roomInfo.inCall}
+      {#if permissions.mayModerate}
         <MenuItem icon={roomInfo.locked ? "unlock" : "lock"} testid="room-lock" onclick={lock}>
           {roomInfo.locked ? language.t.room.unlock : language.t.room.lock}
         </MenuItem>
@@ -246,9 +247,9 @@
         />
       {/if}
       {#if reachable}
-        {#if permissions.mayWhisper}
+        {#if permissions.may("whisper")}
           <MenuItem icon="whisper" colour="dusk" testid="person-whisper" onclick={whisper}>{t.whisper}</MenuItem>
-          {#if !person.agent && !roster.listener && !roster.self.serverMuted}
+          {#if !person.agent && permissions.may("voice_whisper")}
             <MenuItem icon="ear" colour="dusk" testid="person-aside" onclick={toggleVoiceWhisper}>
               {whispers.isFor(person.user) ? language.t.aside.stop : language.t.aside.choose}
             </MenuItem>
@@ -256,7 +257,7 @@
         {/if}
       {/if}
       <div class="group">
-        {#if reachable && permissions.mayCall}
+        {#if reachable && permissions.may("call")}
           <div class="pair">
             <MenuItem icon="phone" testid="person-call" onclick={() => call("audio")}>{language.t.call.call}</MenuItem>
             {#if !people.names.isBot(person.user)}
@@ -266,7 +267,7 @@
             {/if}
           </div>
         {/if}
-        {#if phone && permissions.mayModerate}
+        {#if phone && permissions.may("rename_caller")}
           <MenuItem icon="pencil" testid="person-rename-caller" onclick={() => (asking = "rename")}>
             {language.t.phone.rename}
           </MenuItem>
@@ -291,7 +292,7 @@
           room={roomInfo.inCall ? undefined : roomInfo.name}
           scope="room"
           bind:moderating
-          moderation={permissions.mayModerate && !roomInfo.inCall ? moderation : undefined}
+          moderation={permissions.mayModerate ? moderation : undefined}
           {onclose}
         />
       </div>

@@ -9,6 +9,9 @@
   const captions = $derived.by(useRoomPart("captions"));
   const permissions = $derived.by(useRoomPart("permissions"));
   const t = $derived(language.t.recording);
+  const mayTranscribe = $derived(
+    captions.hasEngine && permissions.may("transcribe") && permissions.may("use_speech_service"),
+  );
   let transcript = $state(false);
 
   function start() {
@@ -27,7 +30,7 @@
   yes={t.yes}
   onyes={start}
   {onclose}
-  {...captions.hasEngine && permissions.mayTranscribe && { children: choice }}
+  {...mayTranscribe && { children: choice }}
 />
 
 <style>

@@ -22,16 +22,17 @@
 
   /** Why the user may not play sounds; empty if they may. */
   const deniedReason = $derived.by(() => {
+    if (permissions.may("play_sounds")) return "";
     if (permissions.whySilenced) return permissions.whySilenced;
-    if (permissions.mayModerate) return "";
     if (roster.listener) return t.listener;
-    if (board.allowed === "hosts") return t.hostsOnly;
-    return board.allowed === "members" && connection.client?.guest !== undefined ? t.membersOnly : "";
+    return board.allowed === "hosts" ? t.hostsOnly : board.allowed === "members" ? t.membersOnly : "";
   });
   const mayAdd = $derived(
-    home.open && home.rooms.get(roomInfo.name)?.lasting !== undefined && connection.client?.files.most !== undefined,
+    permissions.may("add_sounds") &&
+      home.rooms.get(roomInfo.name)?.lasting !== undefined &&
+      connection.client?.files.most !== undefined,
   );
-  const mayRemove = (by: string) => permissions.mayModerate || by === roster.self.user;
+  const mayRemove = (by: string) => permissions.may("moderate_messages") || by === roster.self.user;
   const percent = $derived(Math.round(preferences.soundboard * 100));
 
   function close() {

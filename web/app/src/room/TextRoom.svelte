@@ -35,12 +35,12 @@
     <Banner />
   </div>
   {#key chat.kept}
-    <MessageLog {chat} room={chat} mayDelete={permissions.mayModerate}>
+    <MessageLog {chat} room={chat} mayDelete={permissions.may("moderate_messages")}>
       {#snippet empty()}<Icon name="hash" size={34} />
         <p>{t.chat.empty}</p>{/snippet}
     </MessageLog>
   {/key}
-  <WriteGuard {chat} hostsOnly={roomInfo.settings?.announcement && !permissions.mayModerate}>
+  <WriteGuard {chat} hostsOnly={roomInfo.settings?.announcement && !permissions.may("chat")}>
     <Composer {chat} room={chat} {others} placeholder={t.chat.placeholder} />
   </WriteGuard>
 </main>

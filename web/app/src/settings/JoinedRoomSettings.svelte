@@ -1,16 +1,17 @@
 <script lang="ts">
   import QualityField from "../room-settings/QualityField.svelte";
-  import { usePage, useRoomPart } from "../state/context";
+  import { useConnection, usePage, useRoomPart } from "../state/context";
 
   /** What a host sets for the joined room, which need not be persistent. */
   const { language } = usePage();
+  const connection = useConnection();
   const roomInfo = $derived.by(useRoomPart("roomInfo"));
   const permissions = $derived.by(useRoomPart("permissions"));
   const hostActions = $derived.by(useRoomPart("hostActions"));
 </script>
 
 <div>
-  {#if permissions.controlsInvites}
+  {#if permissions.mayModerate && connection.client?.guests === false}
     <label class="check">
       <input
         type="checkbox"

@@ -24,9 +24,9 @@
   const connection = useConnection();
   const home = useHome();
   const t = $derived(language.t);
-  const moderator = $derived(home.isModerator);
-  const owner = $derived(moderator && home.account?.role === "owner");
-  const reviewer = $derived(moderator || [...home.rooms.keys()].some((room) => home.mayManage(room)));
+  const moderator = $derived(home.mayManageAccounts);
+  const owner = $derived(connection.may("manage_server"));
+  const reviewer = $derived(connection.may("review_reports") || home.reviewedRooms.length > 0);
   let waiting = $state.raw<readonly Account[]>([]);
 
   $effect(() => {

@@ -18,7 +18,6 @@
   let { parts, failed }: { parts: typeof AccountParts | undefined; failed: boolean } = $props();
   const page = usePage();
   const connection = useConnection();
-  const roomInfo = $derived.by(useOptionalRoomPart("roomInfo"));
   const permissions = $derived.by(useOptionalRoomPart("permissions"));
   const t = $derived(page.language.t);
   const account = $derived(connection.home?.account);
@@ -27,8 +26,8 @@
 
   const sections = $derived.by((): Section[] => {
     const signedIn = account !== undefined;
-    const mayRename = permissions ? permissions.mayRename : !page.claims?.name;
-    const hosts = permissions?.mayModerate === true && roomInfo?.inCall === false;
+    const mayRename = permissions ? permissions.may("rename") : !page.claims?.name;
+    const hosts = permissions?.mayModerate === true;
     const own = (["profile", "security", "devices", "data"] as const).map((id) => ({
       id,
       label: t.account.own[id],

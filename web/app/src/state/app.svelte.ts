@@ -80,6 +80,10 @@ export class App {
     this.page.labels = this.people;
     this.rooms = new Rooms(this.page, this.connection, this.navigation, this.calls, this.people);
     this.home = new Home(this.page, this.connection, this.navigation, this.people);
+    this.connection.roleIn = (name) => {
+      const { room, session } = this.navigation;
+      return room === name && session ? session.roster.self.role : this.home.rooms.get(name)?.lasting?.role;
+    };
     this.rooms.isViewingElsewhere = () => this.home.open && !this.home.inVoiceRoom;
     this.notifications = new Notifications(this.page, this.connection, this.home, this.calls);
     this.#persistGuestIdentity();
@@ -257,9 +261,8 @@ export class App {
     });
     // A string, so that changes to the room list that leave it the same reload nothing.
     const reviewed = $derived.by(() => {
-      if (!home.open || connection.userState?.timeoutUntil) return "[]";
-      const hosted = [...home.rooms.keys()].filter((room) => home.mayManage(room));
-      return JSON.stringify(home.isModerator ? [wholeServer] : hosted.sort());
+      if (!home.open) return "[]";
+      return JSON.stringify(connection.may("review_reports") ? [wholeServer] : home.reviewedRooms.sort());
     });
     $effect(() => {
       const [{ client }, scopes] = [connection, JSON.parse(reviewed) as string[]];
@@ -290,6 +293,7 @@ function connectionByToken(page: Page, given: () => string | undefined): Connect
       conversations: true,
       moves: true,
       remote: true,
+      permissions: true,
       exclusive: true,
       separateScreenAudio: true,
       muteAfterAbsence: true,

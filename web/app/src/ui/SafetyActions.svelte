@@ -29,7 +29,7 @@
   const t = $derived(page.language.t.safety);
   const people = usePeople();
   const hints = $derived(page.language.t.people.hints);
-  const mayTimeOut = $derived(connection.userState !== undefined && authority.mayTimeOut(person.id));
+  const mayTimeOut = $derived(authority.mayTimeOut(person.id));
   const blocked = $derived(connection.blockFilter.has(person.id));
   const mayBan = $derived(authority.mayBanFromRoom(person.id, room) || authority.mayBanFromServer(person.id));
 

@@ -1,7 +1,20 @@
-import type { Call, Ended, Home, MovedEvent, Post, User, UserState, Whisper } from "@hubbub/client";
-import { kindOfUser } from "../../text/user-kind";
+import type {
+  Action,
+  Call,
+  Ended,
+  Home,
+  MovedEvent,
+  PermissionSet,
+  Person,
+  Post,
+  Role,
+  User,
+  UserState,
+  Whisper,
+} from "@hubbub/client";
 import { BlockFilter } from "./block-filter.svelte";
 import { EarlySocket } from "./early-socket";
+import { guessPermission } from "./guess-permission";
 import { TabMemory } from "./tab-memory";
 import type { VoiceClient } from "./voice-client";
 
@@ -31,6 +44,8 @@ export class Connection {
   /** Only for a join from the lobby: after a sign-in, it would lack the cookie. */
   readonly earlySocket = new EarlySocket();
 
+  /** The user's role in a room, for a server that sends no permissions. */
+  roleIn: (room: string) => Role | undefined = () => undefined;
   oncall: (call: Call) => void = () => {};
   onwhisper: (whisper: PrivateMessage) => void = () => {};
   onmoved: (move: MovedEvent) => void = () => {};
@@ -38,6 +53,7 @@ export class Connection {
   readonly #connect: Connect;
   readonly #memory: TabMemory;
   readonly #load: () => Promise<void>;
+  #permissions = $state.raw<PermissionSet>();
   #loading: Promise<void> | undefined;
   #name = "";
   #stops: (() => void)[] = [];
@@ -49,17 +65,11 @@ export class Connection {
     this.#memory = memory;
   }
 
-  /** Whether the user moderates the server. An account's role changes while it is connected, and its grants do not. */
-  get isAdmin(): boolean {
-    const role = this.home?.account?.role;
-    return role === undefined ? this.client?.grants?.admin === true : role !== "member";
-  }
-
-  /** Whether the user is a guest or has a new account while moderators have paused newcomers. */
-  get isPaused(): boolean {
-    const { pausedAfter, account } = this.home ?? {};
-    if (!pausedAfter || !this.user || this.isAdmin) return false;
-    return account ? account.createdAt > pausedAfter : kindOfUser(this.user.id) === "guest";
+  /** Whether the server allows an action, if need be in a room, and against a user with a server role. */
+  may(action: Action, room?: string, against?: Person["role"]): boolean {
+    if (this.#permissions) return this.#permissions.may(action, { room, against });
+    const rank = this.home?.account?.role ?? (this.client?.grants?.admin ? "moderator" : "member");
+    return guessPermission(action, rank !== "member", room === undefined ? undefined : this.roleIn(room));
   }
 
   /** Resolves once `open` can be called, to its callers in order. It rejects if the client cannot be downloaded. */
@@ -80,6 +90,7 @@ export class Connection {
       client.on("whisper", (whisper) => this.onwhisper(whisper)),
       client.on("moved", (move) => this.onmoved(move)),
       client.on("home", (home) => (this.home = home)),
+      client.on("permissions", (permissions) => (this.#permissions = permissions)),
       client.on("ended", (why) => this.#ended(client, why)),
       client.ownState.on("changed", (state) => (this.userState = state)),
       // Stored private messages arrive as `post` events.
@@ -152,7 +163,7 @@ export class Connection {
     for (const stop of this.#stops.splice(0)) stop();
     const { client } = this;
     this.client = this.user = null;
-    this.userState = undefined;
+    this.userState = this.#permissions = undefined;
     void client?.close().catch(() => {});
   }
 }

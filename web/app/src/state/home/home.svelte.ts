@@ -147,32 +147,32 @@ export class Home {
     return this.conversations.find((conversation) => conversation.room === room);
   }
 
-  /** Whether the user is a host of the persistent room or a server moderator, and not timed out. */
+  /** Whether the room is persistent, and the user may change it. */
   mayManage(room: string): boolean {
-    const lasting = this.rooms.get(room)?.lasting;
-    if (!lasting || this.#connection.userState?.timeoutUntil) return false;
-    return lasting.role === "host" || this.moderates(room);
+    return this.rooms.get(room)?.lasting !== undefined && this.#connection.may("manage_room", room);
   }
 
-  /** Whether server moderators have no rank in a room. */
-  excludesModerators(room: string): boolean {
-    const lasting = this.rooms.get(room)?.lasting;
-    return lasting?.enter === "invited" && lasting.excludeModerators === true;
+  /** The persistent rooms whose reports the user reviews. */
+  get reviewedRooms(): string[] {
+    const persistent = [...this.rooms.values()].flatMap(({ name, lasting }) => (lasting ? [name] : []));
+    return persistent.filter((room) => this.#connection.may("review_room_reports", room));
   }
 
-  /** Whether the user has the rank of an owner or a moderator in a room. */
+  /** Whether the user has the rank of an owner or a moderator in a room, and so needs no role there. */
   moderates(room: string): boolean {
-    return this.account?.role === "owner" || (this.isModerator && !this.excludesModerators(room));
+    const { enter, excludeModerators } = this.rooms.get(room)?.lasting ?? {};
+    const role = this.account?.role;
+    return role === "owner" || (role === "moderator" && !(enter === "invited" && excludeModerators));
   }
 
-  /** Whether the user is an owner or a moderator. */
-  get isModerator(): boolean {
-    return this.account?.role === "owner" || this.account?.role === "moderator";
+  /** Whether the user may manage accounts, bans and sign-up links. */
+  get mayManageAccounts(): boolean {
+    return this.#connection.may("manage_accounts");
   }
 
   /** The number of accounts that wait for the user's approval. */
   get waitingAccounts(): number {
-    return this.isModerator ? (this.#connection.home?.waitingAccounts ?? 0) : 0;
+    return this.mayManageAccounts ? (this.#connection.home?.waitingAccounts ?? 0) : 0;
   }
 
   /** The number of accounts and reports that wait for the user's decision. */
@@ -181,8 +181,7 @@ export class Home {
   }
 
   get mayCreateRooms(): boolean {
-    const { home, userState, isPaused } = this.#connection;
-    return (home?.roomCreation !== "moderators" || this.isModerator) && !userState?.timeoutUntil && !isPaused;
+    return this.#connection.may("create_room");
   }
 
   /** The room in view, if any. */

@@ -119,7 +119,7 @@ export class Lists {
   }
 
   get mayArrange(): boolean {
-    return this.#home.isModerator && !this.#connection.userState?.timeoutUntil;
+    return this.#connection.may("arrange_rooms");
   }
 
   arrange(to: Layout): void {

@@ -13,12 +13,12 @@ import type { Roster } from "./roster.svelte";
 export function openChat(
   { page, client, room, blockFilter, inCall, chimes, announce }: PartContext,
   roster: Pick<Roster, "people">,
-  permissions: Pick<Permissions, "mayModerate">,
+  permissions: Pick<Permissions, "may">,
   roomInfo: Pick<RoomInfo, "settings">,
 ): RoomChat {
   const mentionable = (): Named[] => roster.people.map(({ user, name }) => ({ id: user, name }));
   const { preferences, drafts, trays } = page;
-  const slowMode = () => ({ interval: roomInfo.settings?.slowMode ?? 0, exempt: permissions.mayModerate });
+  const slowMode = () => ({ interval: roomInfo.settings?.slowMode ?? 0, exempt: permissions.may("skip_slow_mode") });
   const chat = new RoomChat(client, room, {
     preferences,
     drafts,
@@ -29,7 +29,7 @@ export function openChat(
     people: mentionable,
     mentionRules: {
       page,
-      mayMentionAll: () => permissions.mayModerate,
+      mayMentionAll: () => permissions.may("moderate_messages"),
       isHost: (id) => [room.self, ...roster.people].some(({ user, role }) => user === id && role === "host"),
     },
   });

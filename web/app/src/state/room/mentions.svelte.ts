@@ -70,8 +70,7 @@ export class Mentions {
   followGroups(): () => void {
     const read = async () => {
       const groups = await this.#client.groups.list().catch(() => []);
-      const role = this.#client.home?.account?.role;
-      const moderates = role === undefined ? this.#client.grants?.admin : role !== "member";
+      const moderates = this.#client.permissions?.may("manage_groups");
       this.#groups = groups
         .filter((group) => moderates || !group.restrictMentions)
         .map(({ id, name }) => ({ id: `group:${id}`, name }));

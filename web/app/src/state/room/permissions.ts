@@ -1,4 +1,4 @@
-import type { LastingRoom } from "@hubbub/client";
+import type { Action, LastingRoom } from "@hubbub/client";
 import type { Connection } from "../app/connection.svelte";
 import type { Page } from "../app/page.svelte";
 import type { VoiceClient } from "../app/voice-client";
@@ -7,13 +7,13 @@ import type { Roster } from "./roster.svelte";
 
 interface Sources {
   readonly page: Pick<Page, "language" | "describeTimeout">;
-  readonly connection: Pick<Connection, "userState" | "isAdmin">;
+  readonly connection: Pick<Connection, "userState" | "may">;
   readonly client: VoiceClient;
   readonly roomInfo: RoomInfo;
-  readonly roster: Pick<Roster, "self" | "listener">;
+  readonly roster: Pick<Roster, "self">;
 }
 
-/** What the user may do in a joined room. It selects the controls to show; the server enforces the rules. */
+/** What the server allows the user in a joined room, and what the room supports. It selects the controls to show. */
 export class Permissions {
   readonly #sources: Sources;
 
@@ -21,49 +21,25 @@ export class Permissions {
     this.#sources = sources;
   }
 
+  may(action: Action): boolean {
+    return this.#sources.connection.may(action, this.#sources.roomInfo.name);
+  }
+
+  /** A call has no hosts, not even a server moderator. */
   get mayModerate(): boolean {
-    return this.#isHost && !this.#sources.roster.self.timedOut;
-  }
-
-  get mayCall(): boolean {
-    return this.#sources.client.grants?.call !== false && !this.#sources.roster.self.timedOut;
-  }
-
-  get mayWhisper(): boolean {
-    return this.#sources.client.grants?.whisper !== "none" && !this.#sources.roster.self.timedOut;
-  }
-
-  /** False if the access token fixes the name. */
-  get mayRename(): boolean {
-    return this.#sources.client.grants?.rename !== false;
+    return !this.#sources.roomInfo.inCall && this.may("moderate");
   }
 
   /** Whether the user can create a working invite link. */
   get mayInvite(): boolean {
-    return this.#isOpen || this.mayModerate || this.#sources.roomInfo.inviting;
+    const isOpen = this.#sources.client.guests !== false && (this.#persistentRoom?.enter ?? "link") === "link";
+    return isOpen || this.may("invite");
   }
 
-  /** Whether the user controls who may invite. If guests are allowed, everyone may. */
-  get controlsInvites(): boolean {
-    const { client, roomInfo } = this.#sources;
-    return this.mayModerate && client.guests === false && !roomInfo.inCall;
-  }
-
-  /** Whether the user may record and the server supports it. */
+  /** Whether the user may start a recording, and the room can store one. */
   get mayRecord(): boolean {
-    const { client, roomInfo, roster } = this.#sources;
     const room = this.#persistentRoom;
-    if (!room || room.keep === 0 || room.textOnly || roomInfo.inCall || !client.home?.files?.recording) return false;
-    if (this.#isHost) return true; // in a timeout, to stop it
-    return !roster.listener && (room.record === "all" || (room.record === "members" && client.guest === undefined));
-  }
-
-  /** Whether the server's settings let the user send audio to its speech service. */
-  get mayTranscribe(): boolean {
-    const { client } = this.#sources;
-    const who = client.home?.transcription ?? "all";
-    if (who === "all" || who === "off") return who === "all";
-    return (client.home?.account !== undefined || client.guest === undefined) && (who === "members" || this.#isHost);
+    return Boolean(room && room.keep !== 0 && this.#sources.client.home?.files?.recording) && this.may("record");
   }
 
   /** Why the user is muted and cannot undo it; empty if that is not so. */
@@ -73,17 +49,6 @@ export class Permissions {
     if (!roster.self.serverMuted) return "";
     if (roster.self.timedOut) return page.describeTimeout(connection.userState);
     return roomInfo.settings?.textOnly ? t.organize.isTextOnly : t.safety.youAreServerMuted;
-  }
-
-  get #isHost(): boolean {
-    const { connection, roster } = this.#sources;
-    return roster.self.role === "host" || connection.isAdmin;
-  }
-
-  /** Whether anyone with the URL can join. */
-  get #isOpen(): boolean {
-    const room = this.#persistentRoom;
-    return this.#sources.client.guests !== false && (room === undefined || room.enter === "link");
   }
 
   get #persistentRoom(): LastingRoom | undefined {

@@ -172,7 +172,7 @@ export class Rooms {
    */
   async confirmLeaving(): Promise<boolean> {
     const { session } = this.#navigation;
-    if (!session?.capture.recording || !(session.permissions.mayModerate || session.permissions.mayRecord)) return true;
+    if (!session?.capture.recording || !session.permissions.may("stop_recording")) return true;
     const others = session.roster.people.filter(({ id }) => id !== session.roster.self.id);
     const mayRecord = this.#connection.client?.roomList?.rooms.get(session.roomInfo.name)?.lasting?.record;
     if (!isUnattended(others, mayRecord, (user) => this.#people.of(user)?.account === true)) return true;
