@@ -36,7 +36,11 @@ func TestOnlyOneRecordingAtATime(t *testing.T) {
 func TestRecordingEndsWhenAnEmptyRoomReopensEncrypted(t *testing.T) {
 	t.Parallel()
 	now := time.UnixMilli(1_000)
-	r := room.New("veranda", now, room.Config{NewID: func() string { return "p1" }, NewCSRC: func() uint32 { return 1 }})
+	r := room.New(
+		"veranda",
+		now,
+		room.Config{NewID: func() string { return "p1" }, NewCSRC: func() uint32 { return 1 }},
+	)
 	_, err := r.Record(now, room.Recording{ID: "first"})
 	require.NoError(t, err)
 	_, _, err = r.Join(now, room.JoinRequest{User: "ada", Role: room.Speaker, KeyID: "key"})

@@ -197,7 +197,10 @@ func TestMergeKeepsTheLaterPause(t *testing.T) {
 	for _, paused := range []bool{true, false} {
 		left := newWorld()
 		left.must(t, join("ana", "ana", process(0)))
-		change(left, room.BroadcastChange{AddKey: &room.BroadcastKey{ID: room.ListenLinkID, Secret: "s", Paused: !paused}})
+		change(
+			left,
+			room.BroadcastChange{AddKey: &room.BroadcastKey{ID: room.ListenLinkID, Secret: "s", Paused: !paused}},
+		)
 		right := &world{Replica: left.Clone(), epoch: 2, now: left.now}
 		change(right, room.BroadcastChange{Paused: &paused})
 		for _, merged := range []replica.Snapshot{

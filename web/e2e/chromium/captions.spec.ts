@@ -160,7 +160,7 @@ test("the listen page has captions, in the language of the room or the speaker",
 
   await cem.page.reload();
   await expect(cem.get("listen-caption-note")).toContainText("Press Play");
-  await expect(ada.get("room-transcribing")).toHaveCount(0);
+  await expect(ada.get("room-broadcast")).toContainText("0 listening"); // a reader would count
 });
 
 /** Runs in the page. Language packs need a download, so this recognizer hears the same words for as long as it runs. */

@@ -42,7 +42,7 @@ test("the listen page plays, shows a later video and the speakers, waits out a p
   await expect(cem.get("listen-video")).toBeHidden();
   await expect(ada.get("room-broadcast")).toHaveCount(0);
   await ada.get("pause-link-switch").uncheck();
-  await expectToHear(cem, [ada.tone]);
+  await expectToHear(cem, [ada.tone, ada.appearance.screenTone]);
 
   await ada.get("listen-link-switch").uncheck();
   await expect(cem.get("listen-status")).toContainText("revoked");

@@ -46,7 +46,11 @@ func normalize(message []byte) []byte {
 	if end < 0 {
 		return message
 	}
-	return slices.Concat(message[:start], spacedSeparator.ReplaceAll(message[start:end], []byte("$1$2$3")), message[end:])
+	return slices.Concat(
+		message[:start],
+		spacedSeparator.ReplaceAll(message[start:end], []byte("$1$2$3")),
+		message[end:],
+	)
 }
 
 // values returns the values of a header, also from its compact form.
