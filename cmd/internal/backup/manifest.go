@@ -83,14 +83,15 @@ type line struct {
 	End      string            `json:"end,omitempty"`
 }
 
-// expect returns what is known of an upload's content. m may be nil.
+// expect returns what is known of an upload's content, with a Problem unless the backup has it. m may be nil.
 func (m *manifest) expect(u Upload) entry {
 	if m != nil {
-		if known, ok := m.uploads[u.Key]; ok && known.SHA256 != "" && (u.Size < 0 || u.Size == known.Size) {
+		known := m.uploads[u.Key]
+		if known.SHA256 != "" && (u.Size < 0 || u.Size == known.Size) && (u.SHA256 == "" || u.SHA256 == known.SHA256) {
 			return known
 		}
 	}
-	return entry{Key: u.Key, digest: digest{Size: u.Size}}
+	return entry{Key: u.Key, digest: digest{u.Size, u.SHA256}, Problem: reasonMissing}
 }
 
 func (m *manifest) write(ctx context.Context, to object) error {

@@ -144,8 +144,8 @@ func (u *Uploads) check(ctx context.Context, want entry) error {
 	return err
 }
 
-// Check returns the uploads of db that are missing, unreadable or have the wrong size. Those that hashesOf knows, which
-// may be nil, are read and compared with it. It fails if the storage is unavailable.
+// Check returns the uploads of db that are missing, unreadable or have the wrong size. Those whose hash is in db or in
+// hashesOf, which may be nil, are read and compared with it. It fails if the storage is unavailable.
 func (u *Uploads) Check(
 	ctx context.Context, db *storage.DB, hashesOf *Backup, progress Progress,
 ) (problems []Problem, all int, err error) {
@@ -197,7 +197,8 @@ func HasCopy(ctx context.Context, upload Upload, from []*Backup) bool {
 }
 
 // expected returns what the backups know of an upload's content.
-func expected(ctx context.Context, upload Upload, from []*Backup) (want entry) {
+func expected(ctx context.Context, upload Upload, from []*Backup) entry {
+	want := (*manifest)(nil).expect(upload)
 	for _, b := range from {
 		known, _ := b.wholeManifest(ctx) // its uploads are usable without it
 		if want = known.expect(upload); want.SHA256 != "" {

@@ -179,7 +179,7 @@ func (w *writer) copyUploads(ctx context.Context, snapshot string, m *manifest) 
 	err = w.progress.each(ctx, "copying uploads", len(uploads), func(ctx context.Context, i int) (err error) {
 		known := w.known.expect(uploads[i])
 		if known.SHA256 == "" {
-			known.digest, known.Problem = scheduled.expect(uploads[i]).digest, reasonMissing // nothing to reuse
+			known.digest = scheduled.expect(uploads[i]).digest
 		}
 		entries[i], reasons[i], err = w.copyUpload(ctx, known)
 		return err
@@ -279,7 +279,7 @@ func (w *writer) withoutDeleted(
 func (w *writer) copyUpload(ctx context.Context, known entry) (e entry, damage string, err error) {
 	e = entry{Key: known.Key, digest: known.digest}
 	source, to := w.Uploads.object(e.Key), w.to.places(e.Key)[0]
-	if known.SHA256 != "" && known.Problem == "" {
+	if known.Problem == "" {
 		if e.Tag, err = reuse(ctx, w.previous.places(e.Key)[0], to, known); err == nil {
 			e.SourceTag, damage = w.checkSource(ctx, source, known)
 			return e, damage, nil

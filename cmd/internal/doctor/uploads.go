@@ -52,8 +52,12 @@ func (d *Doctor) checkUploads(ctx context.Context, r *result) error {
 	if err != nil {
 		return err
 	}
-	if r.Summary = count(all, "file") + " in " + uploads.String(); hashes == nil && all > 0 {
-		r.Summary += " (sizes only: no backup has their checksums)"
+	r.Summary = count(all, "file") + " in " + uploads.String()
+	if hashes == nil {
+		listed, _ := backup.ListUploads(ctx, d.db) // Check has reported an error
+		if n := len(slices.DeleteFunc(listed, func(u backup.Upload) bool { return u.SHA256 != "" })); n > 0 {
+			r.Summary += fmt.Sprintf(" (sizes only for %d: no backup has their checksums)", n)
+		}
 	}
 	var repairable, lost []backup.Problem
 	if d.Repair {

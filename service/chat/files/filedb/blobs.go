@@ -9,11 +9,12 @@ import (
 	"hubbub/internal/storage"
 )
 
-// The migrations that created the tables of files, sounds and emoji.
+// The migrations that created the tables of files, sounds and emoji, and the columns of checksums.
 const (
 	firstSchema  = 50
 	soundsSchema = 83
 	emojiSchema  = 122
+	sumsSchema   = 131
 )
 
 // Blob is an entry of the blob store that the database references.
@@ -22,6 +23,7 @@ type Blob struct {
 	File      string // its ID
 	Name      string // as uploaded
 	Size      int64  // in bytes; -1 for a thumbnail, whose size is not recorded
+	SHA256    string // in hex, as uploaded; empty if an earlier release has stored it
 	Thumbnail bool
 
 	Conversation, Seq int64  // of its message; 0 if it has none
@@ -46,8 +48,12 @@ func Blobs(ctx context.Context, q storage.Querier) (blobs []Blob, err error) {
 		}
 		return `COALESCE((SELECT name FROM ` + table + ` WHERE file = f.id), '')`
 	}
+	sums := `f.content_sha256, f.preview_sha256`
+	if version < sumsSchema {
+		sums = `'', ''`
+	}
 	query := `SELECT f.id, f.content, f.preview, f.length, f.details, f.conversation, f.seq, COALESCE(c.name, ''), ` +
-		nameIn("room_sounds", soundsSchema) + `, ` + nameIn("custom_emoji", emojiSchema) + `
+		nameIn("room_sounds", soundsSchema) + `, ` + nameIn("custom_emoji", emojiSchema) + `, ` + sums + `
 		FROM files f LEFT JOIN conversations c ON c.id = f.conversation AND c.kind = 'room'
 		WHERE f.content > 0 AND (f.expires_at IS NULL OR f.expires_at > $1) ORDER BY f.id`
 	err = storage.Each(ctx, q, query, []any{millis(time.Now())}, func(scan func(...any) error) error {
@@ -55,8 +61,9 @@ func Blobs(ctx context.Context, q storage.Querier) (blobs []Blob, err error) {
 		var f File
 		var content, preview int
 		var details []byte
+		var previewSum string
 		err := scan(&b.File, &content, &preview, &f.Size, &details, &b.Conversation, &b.Seq, &b.Room, &b.Sound,
-			&b.Emoji)
+			&b.Emoji, &b.SHA256, &previewSum)
 		if err != nil {
 			return err
 		}
@@ -66,7 +73,7 @@ func Blobs(ctx context.Context, q storage.Querier) (blobs []Blob, err error) {
 		_ = json.Unmarshal(details, &f) // without them, the declared size applies
 		b.Key, b.Name, b.Size = key(b.File, content), f.Name, f.Size
 		if blobs = append(blobs, b); preview > 0 {
-			b.Key, b.Size, b.Thumbnail = key(b.File, preview), -1, true
+			b.Key, b.Size, b.SHA256, b.Thumbnail = key(b.File, preview), -1, previewSum, true
 			blobs = append(blobs, b)
 		}
 		return nil

@@ -2,11 +2,14 @@ package filedb
 
 import (
 	"context"
+	"crypto/sha256"
 	"database/sql"
+	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"os"
 	"strconv"
 	"strings"
@@ -215,7 +218,8 @@ func (s *Store) Collect(ctx context.Context, u Upload, to io.Writer) error {
 
 // Complete makes an upload attachable. preview is its thumbnail, or nil.
 func (s *Store) Complete(ctx context.Context, u Upload, content, preview *os.File) error {
-	numbers := make([]int, 2)
+	var numbers [2]int
+	var sums [2]string
 	for i, file := range []*os.File{content, preview} {
 		if file == nil {
 			continue
@@ -224,6 +228,11 @@ func (s *Store) Complete(ctx context.Context, u Upload, content, preview *os.Fil
 		if numbers[i], err = s.nextBlob(ctx, u); err != nil {
 			return err
 		}
+		sum := sha256.New()
+		if _, err := io.Copy(sum, io.NewSectionReader(file, 0, math.MaxInt64)); err != nil {
+			return fmt.Errorf("hash file: %w", err)
+		}
+		sums[i] = hex.EncodeToString(sum.Sum(nil))
 		if err := s.Blobs.Put(ctx, key(u.ID, numbers[i]), file); err != nil {
 			return fmt.Errorf("store file: %w", err)
 		}
@@ -234,8 +243,9 @@ func (s *Store) Complete(ctx context.Context, u Upload, content, preview *os.Fil
 	}
 	err = s.DB.Write(ctx, func(q storage.Querier) error {
 		_, err := q.ExecContext(ctx,
-			`UPDATE files SET content = $1, preview = $2, details = $3 WHERE id = $4 AND content = 0`,
-			numbers[0], numbers[1], string(details), u.ID)
+			`UPDATE files SET content = $1, preview = $2, details = $3, content_sha256 = $4, preview_sha256 = $5
+			WHERE id = $6 AND content = 0`,
+			numbers[0], numbers[1], string(details), sums[0], sums[1], u.ID)
 		return err // in a race, the sweeper removes the loser's blobs
 	})
 	if err != nil {
