@@ -116,6 +116,8 @@ type ErrorData struct {
 	DoNotDisturb bool `json:"doNotDisturb,omitempty"`
 	// Another session of the user is in voice instead: the room that it has entered, which may be a call's.
 	Elsewhere string `json:"elsewhere,omitempty"`
+	// The server's disk or bucket is full, whatever the caller's quota.
+	ServerFull bool `json:"serverFull,omitempty"`
 	// The state of an account that cannot sign in.
 	State string `json:"state,omitempty"`
 	// Set if end-to-end encryption is the cause.

@@ -12,7 +12,7 @@ import (
 	"golang.org/x/time/rate"
 )
 
-// LogOutages returns a Store that logs when reads or writes start to fail with ErrUnavailable, and
+// LogOutages returns a Store that logs when reads or writes start to fail with ErrUnavailable or ErrFull, and
 // when they work again.
 func LogOutages(s Store, log *slog.Logger) Store {
 	return &logged{Store: s, log: log, warnings: rate.NewLimiter(rate.Every(time.Minute), 10)}
@@ -29,13 +29,26 @@ type logged struct {
 
 func (l *logged) observe(failing *atomic.Bool, operation string, err error) {
 	switch {
-	case errors.Is(err, ErrUnavailable):
+	case errors.Is(err, ErrUnavailable), errors.Is(err, ErrFull):
 		if !failing.Load() && l.warnings.Allow() && !failing.Swap(true) {
-			l.log.Warn("file storage unavailable", "operation", operation, "err", err)
+			event := "file storage unavailable"
+			if errors.Is(err, ErrFull) {
+				event = "file storage is full"
+			}
+			l.log.Warn(event, "operation", operation, "err", err)
 		}
 	case err == nil && failing.CompareAndSwap(true, false):
 		l.log.Info("file storage available again", "operation", operation)
 	}
+}
+
+// Create implements Store. Its success ends no outage, since a bucket's temporary files are local.
+func (l *logged) Create() (*os.File, error) {
+	file, err := l.Store.Create()
+	if err != nil {
+		l.observe(&l.writes, "write", err)
+	}
+	return file, err
 }
 
 // Put implements Store.

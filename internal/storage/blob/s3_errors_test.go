@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"path"
 	"strings"
 	"sync/atomic"
@@ -160,4 +161,19 @@ func TestEachOutageIsLoggedOnce(t *testing.T) {
 	}
 	require.Equal(t, 2, strings.Count(log.String(), `msg="file storage unavailable"`))
 	require.Equal(t, 1, strings.Count(log.String(), "file storage available again"))
+}
+
+type fullStore struct{ blob.Store }
+
+func (fullStore) Create() (*os.File, error) { return nil, blob.ErrFull }
+
+func TestFullStorageIsLoggedOnce(t *testing.T) {
+	t.Parallel()
+	var log bytes.Buffer
+	s := blob.LogOutages(fullStore{}, slog.New(slog.NewTextHandler(&log, nil)))
+	for range 3 {
+		_, err := s.Create()
+		require.ErrorIs(t, err, blob.ErrFull)
+	}
+	require.Equal(t, 1, strings.Count(log.String(), `msg="file storage is full"`))
 }

@@ -189,8 +189,10 @@ func (f *Files) toProtocolError(err error) error {
 		return err
 	}
 	switch {
-	case errors.Is(err, syscall.ENOSPC): // local staging for S3
-		return wire.StorageFull.Error("server disk is full")
+	case errors.Is(err, blob.ErrFull), errors.Is(err, syscall.ENOSPC): // the latter from a temporary file
+		full := wire.StorageFull.Error("the server's file storage is full")
+		full.Data.ServerFull = true
+		return full
 	case errors.Is(err, blob.ErrUnavailable): // the store logs its outages
 		return wire.Unavailable("file storage unavailable")
 	case errors.Is(err, storage.ErrUnavailable):
@@ -201,7 +203,7 @@ func (f *Files) toProtocolError(err error) error {
 		return wire.Conflict("%s", filedb.ErrOffset)
 	case errors.Is(err, filedb.ErrParts):
 		return wire.Invalid("%s: restart the upload", filedb.ErrParts)
-	case errors.Is(err, filedb.ErrQuota), errors.Is(err, blob.ErrFull):
+	case errors.Is(err, filedb.ErrQuota):
 		return wire.StorageFull.Error("file quota exceeded: delete some files")
 	case errors.Is(err, filedb.ErrTooManyUnattached):
 		return wire.StorageFull.Error("%s: send or delete some", filedb.ErrTooManyUnattached)

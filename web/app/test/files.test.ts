@@ -129,4 +129,9 @@ test.each([
   [0, "unreadable", "unreadable"],
   [0, "timeout", "unreachable"],
   [400, "invalid", "failed"],
-] as const)("%i %s maps to %s", (code, reason, refusal) => expect(toUploadError({ code, reason })).toBe(refusal));
+] as const)("%i %s maps to %s", (code, reason, refusal) =>
+  expect(toUploadError({ code, reason, data: {} })).toBe(refusal),
+);
+
+test("a full disk is not blamed on the user", () =>
+  expect(toUploadError({ code: 507, reason: "storage_full", data: { serverFull: true } })).toBe("server_full"));

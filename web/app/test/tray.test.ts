@@ -29,7 +29,7 @@ class FakeUpload {
   }
 
   refuse(): void {
-    Object.assign(this, { state: "failed", error: { code: 507, reason: "storage_full" } });
+    Object.assign(this, { state: "failed", error: { code: 507, reason: "storage_full", data: {} } });
     this.#changed();
   }
 }

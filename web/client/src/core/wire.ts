@@ -766,6 +766,8 @@ export interface ErrorData {
    * call's.
    */
   readonly elsewhere?: string;
+  /** The server's disk or bucket is full, whatever the caller's quota. */
+  readonly serverFull?: true;
   /** The state of an account that cannot sign in. */
   readonly state?: string;
   /** Set if end-to-end encryption is the cause. */

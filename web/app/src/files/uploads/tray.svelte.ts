@@ -8,7 +8,7 @@ export const maxPendingFiles = 50;
 
 /** Why an upload was rejected. */
 export type UploadError =
-  "too_large" | "too_many_pixels" | "unreadable" | "uncleaned" | "full" | "unreachable" | "failed";
+  "too_large" | "too_many_pixels" | "unreadable" | "uncleaned" | "full" | "server_full" | "unreachable" | "failed";
 
 /** An unsent voice message. */
 export interface Recorded {
@@ -159,8 +159,8 @@ export class Tray {
   }
 }
 
-export function toUploadError({ code, reason }: Pick<HubbubError, "code" | "reason">): UploadError {
-  if (code === 507) return "full";
+export function toUploadError({ code, reason, data }: Pick<HubbubError, "code" | "reason" | "data">): UploadError {
+  if (code === 507) return data["serverFull"] ? "server_full" : "full";
   if (reason === "unreadable") return "unreadable";
   // The byte size was checked before uploading, so 413 means too many pixels.
   if (code === 413) return "too_many_pixels";

@@ -22,6 +22,7 @@ export const files = {
     unreadable: () => "Couldn’t read the file. Was it moved or changed?",
     uncleaned: () => "Not uploaded: its location data couldn’t be removed.",
     full: () => "You’re out of storage. Delete old files or contact the server admin.",
+    server_full: () => "The server is out of storage. Contact the server admin.",
     unreachable: () => "Can’t reach the server.",
     failed: () => "Upload failed.",
   },

@@ -20,6 +20,7 @@ export const files: typeof en.files = {
     unreadable: () => "无法读取文件，它可能已被移动或修改。",
     uncleaned: () => "无法移除位置信息，文件未上传。",
     full: () => "存储空间已满，请删除旧文件或联系服务器管理员。",
+    server_full: () => "服务器存储空间不足，请联系服务器管理员。",
     unreachable: () => "无法连接服务器。",
     failed: () => "上传失败。",
   },
