@@ -53,6 +53,24 @@ func (s *SFU) findAddresses(wanted []netip.Addr) (port.Addresses, error) {
 	return plan, err
 }
 
+// withoutInternal drops the addresses in the internal networks for a client on the internet, where they could only
+// trigger the Local Network Access prompt (https://github.com/WICG/local-network-access/pull/8). A client with one of
+// the server's own addresses is behind the same NAT. The first address of a family is kept, since TURN needs one.
+func withoutInternal(addresses []netip.AddrPort, internal []netip.Prefix, client netip.Addr) []netip.AddrPort {
+	isClient := func(a netip.AddrPort) bool { return a.Addr() == client }
+	if !port.IsPublic(client) || slices.ContainsFunc(addresses, isClient) {
+		return addresses
+	}
+	var kept []netip.AddrPort
+	for _, a := range addresses {
+		if !slices.ContainsFunc(internal, func(p netip.Prefix) bool { return p.Contains(a.Addr()) }) ||
+			!slices.ContainsFunc(kept, func(b netip.AddrPort) bool { return b.Addr().Is4() == a.Addr().Is4() }) {
+			kept = append(kept, a)
+		}
+	}
+	return kept
+}
+
 // candidates filters the addresses to advertise. Remote clients get no loopback candidates (RFC 8445, section 5.1.1.1),
 // which could trigger the browser's Local Network Access prompt. If there are only loopback addresses they are kept,
 // since ports may be forwarded.

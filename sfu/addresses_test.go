@@ -85,6 +85,33 @@ func TestLoopbackCandidatesOnlyForLocalClients(t *testing.T) {
 	}
 }
 
+func TestInternalAddressesAreWithheldOnlyFromTheInternet(t *testing.T) {
+	internal := []netip.Prefix{netip.MustParsePrefix("172.16.0.0/12")}
+	all := []netip.AddrPort{
+		netip.MustParseAddrPort("192.0.2.1:1"),
+		netip.MustParseAddrPort("192.168.1.2:1"),
+		netip.MustParseAddrPort("172.17.0.2:1"),
+	}
+	for client, want := range map[string][]netip.AddrPort{
+		"198.51.100.1": all[:2], "2001:db8::1": all[:2],
+		"192.0.2.1": all, "192.168.1.3": all, "172.17.0.1": all, "100.64.0.1": all, "127.0.0.1": all, "unknown": all,
+	} {
+		from, _ := netip.ParseAddr(client)
+		assert.Equal(t, want, withoutInternal(all, internal, from), client)
+	}
+	onlyIPv4 := []netip.AddrPort{netip.MustParseAddrPort("[2001:db8::2]:1"), all[2]}
+	assert.Equal(t, onlyIPv4, withoutInternal(onlyIPv4, internal, netip.MustParseAddr("198.51.100.1")))
+
+	internal = []netip.Prefix{netip.MustParsePrefix("127.0.0.2/32")}
+	s := newTestSFU(t, Config{MediaIPs: media.Addresses("127.0.0.1", "127.0.0.2"), InternalNetworks: internal})
+	offer := newTestClient(t, "anna", clientOptions{slots: 1}).offer(nil)
+	peer, answer, err := s.NewPeer(t.Context(), Offer{SDP: offer, From: netip.MustParseAddr("198.51.100.1")})
+	require.NoError(t, err)
+	require.NoError(t, peer.Close())
+	assert.Contains(t, answer, " 127.0.0.1 ")
+	assert.NotContains(t, answer, " 127.0.0.2 ")
+}
+
 func TestTwoNodesShareAPort(t *testing.T) {
 	one, other := media.Addresses(loopback.Host(t)), media.Addresses(loopback.Host(t))
 	newTestSFU(t, Config{MediaIPs: one, MediaPort: loopback.Port, Workers: 1})

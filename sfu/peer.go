@@ -129,7 +129,8 @@ func (p *Peer) Negotiate(ctx context.Context, o Offer) (answer string, err error
 		p.router.renegotiated(p)
 	}
 	description.Session, description.Version, description.Quality = p.session, p.version, o.Quality
-	description.Transport, description.Addresses = server, o.candidates(p.worker.Port.Addresses())
+	addresses := withoutInternal(p.worker.Port.Addresses(), p.sfu.cfg.InternalNetworks, o.From)
+	description.Transport, description.Addresses = server, o.candidates(addresses)
 	if p.endpoint != Client {
 		p.answer = description
 	}

@@ -46,6 +46,9 @@ type Config struct {
 	MediaIPs []netip.Addr
 	// DynamicAddresses allows RefreshAddresses to be called with addresses other than MediaIPs.
 	DynamicAddresses bool
+	// InternalNetworks hold addresses that no client on the internet can reach, such as a container's. They are not
+	// advertised to such clients.
+	InternalNetworks []netip.Prefix
 	// Workers is the number of media workers, each with its own port and goroutine. 0 means GOMAXPROCS.
 	Workers int
 	// Slots is the maximum number of audio slots per peer. Further recvonly m-lines are rejected.
@@ -83,7 +86,8 @@ type Offer struct {
 	Remote bool
 	// Quality is the room's audio bitrate cap in kbit/s; 0 means unlimited.
 	Quality int
-	// Endpoint is the kind of client. From and To are the source and destination of an endpoint's HTTP request.
+	// Endpoint is the kind of client. From is its address, if known, and To the destination of an endpoint's HTTP
+	// request.
 	Endpoint Endpoint
 	From, To netip.Addr
 }

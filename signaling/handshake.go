@@ -152,7 +152,7 @@ func (s *Server) warnOfUntrustedProxy(r *http.Request) {
 	if proxy, unnamed := s.cfg.Proxies.UntrustedProxy(r); unnamed {
 		s.untrustedProxy.Do(func() {
 			s.log.Warn("requests come through an untrusted proxy, so all clients share its address",
-				"hint", "--trusted-proxies="+proxy.String())
+				"hint", "--trusted-proxies="+proxy.String(), "trusted", s.cfg.Proxies)
 		})
 	} else if s.cfg.Proxies.NamesNoClient(r) {
 		s.silentProxy.Do(func() {

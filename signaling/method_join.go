@@ -116,6 +116,7 @@ func (c *request) offer(sdp string, sources map[string]string) *sfu.Offer {
 		SDP:     sdp,
 		Sources: make(map[string]sfu.Source, len(sources)),
 		Remote:  c.caller().HasRemoteOrigin(),
+		From:    c.from,
 	}
 	for mid, source := range sources {
 		offer.Sources[mid] = sfu.Source(source)

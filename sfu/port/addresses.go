@@ -81,6 +81,14 @@ func usableAddresses(local []netip.Addr) []netip.Addr {
 	return usable
 }
 
+// cgnatRange is the carrier-grade NAT range (RFC 6598), also used by VPNs.
+var cgnatRange = netip.MustParsePrefix("100.64.0.0/10")
+
+// IsPublic reports whether an address is one of the internet.
+func IsPublic(a netip.Addr) bool {
+	return a.IsGlobalUnicast() && !a.IsPrivate() && !cgnatRange.Contains(a)
+}
+
 // Bindable filters out addresses that cannot be bound: those in IPv6 duplicate address detection or just removed.
 func Bindable(local []netip.Addr) []netip.Addr {
 	return slices.DeleteFunc(slices.Clone(local), func(a netip.Addr) bool {

@@ -75,7 +75,10 @@ func (e *Echoes) begin(_ context.Context, c caller.Caller, in echoParams) (calle
 			return nil, wire.RateLimited(lifetime)
 		}
 		router := e.cfg.SFU.NewRouter()
-		peer, answer, err := e.cfg.SFU.NewPeer(e.ctx, sfu.Offer{SDP: in.Offer, Remote: c.HasRemoteOrigin()})
+		peer, answer, err := e.cfg.SFU.NewPeer(
+			e.ctx,
+			sfu.Offer{SDP: in.Offer, Remote: c.HasRemoteOrigin(), From: c.Address},
+		)
 		if err == nil {
 			err = router.Attach(peer, sfu.Attachment{Participant: c.Session, CSRC: 1, Publishing: true, Loopback: true})
 		}

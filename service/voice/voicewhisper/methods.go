@@ -192,7 +192,7 @@ func (s *Service) enter(ctx context.Context, m *member, c caller.Caller, offer s
 		// Everyone is a speaker in the whisper's room: the gate follows the role in the session's room.
 		_, err = s.Join(ctx, m.seat, roomPrefix+m.whisper.id, live.JoinRequest{
 			Who:   room.JoinRequest{User: c.User.ID, Name: c.User.Name, Role: room.Speaker, RoleFixed: true},
-			Offer: &sfu.Offer{SDP: offer, Remote: c.HasRemoteOrigin()},
+			Offer: &sfu.Offer{SDP: offer, Remote: c.HasRemoteOrigin(), From: c.Address},
 			Reply: func(j live.Joined) { answer = j.Answer },
 		})
 	}
