@@ -5,18 +5,18 @@
 # A public standalone server with automatic HTTPS. The volume stores accounts, rooms, messages, the
 # certificate and the keys:
 #
+#   docker network create --ipv6 hubbub
 #   docker run -d --name=hubbub --restart=unless-stopped -v hubbub:/data -e HUBBUB_DOMAIN=voice.example.org \
+#     --network=hubbub --sysctl net.ipv4.ip_unprivileged_port_start=0 \
 #     -e HUBBUB_LISTEN=:443 -e HUBBUB_MEDIA_WORKERS=2 -p 443:443 -p 80:80 -p 7880-7881:7880-7881/udp \
 #     -p 7880-7881:7880-7881/tcp hubbub
 #
 # `docker logs hubbub` then shows the first invitation and the link that creates the owner account.
 # `docker exec hubbub hubbub invite ROOM` creates more invitations.
 #
-# Behind a TLS-terminating proxy on the host, use these options instead of HUBBUB_DOMAIN and ports 443 and
-# 80. The proxy's connections come from the address of Docker's bridge:
-#
-#     -e HUBBUB_PUBLIC_URL=https://voice.example.org -e HUBBUB_TRUSTED_PROXIES=172.17.0.1
-#     -p 127.0.0.1:8080:8080
+# Without IPv6 on the network (Docker 27 or later), all IPv6 clients share the gateway's address. Podman needs the
+# sysctl for ports 443 and 80. See docker-compose-one-server.yml for the same with Compose, and
+# docker-compose-behind-proxy.yml for a TLS-terminating proxy on the host.
 
 FROM node:22-bookworm-slim AS web
 WORKDIR /src/web

@@ -111,7 +111,8 @@ services:
     image: nginx:1.28-bookworm
     restart: unless-stopped
     depends_on: [node1, node2, node3]
-    ports: ["8080:80"]
+    # IPv4 only: Docker would forward all IPv6 clients from the gateway, and they would share its limits and bans.
+    ports: ["0.0.0.0:8080:80"]
     volumes: ["./nginx.conf:/etc/nginx/conf.d/default.conf:ro"]
     # nginx resolves names at startup, and would fail while a node is down.
     networks: { default: { ipv4_address: 172.28.77.10 } } # as in HUBBUB_TRUSTED_PROXIES
