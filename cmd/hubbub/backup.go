@@ -195,8 +195,11 @@ func serverData(cfg *settings.Server, folder string, at storage.Location) (backu
 	return backup.Server{Database: at, Uploads: uploads, Data: folder, Backups: cfg.Backups.Folder}, nil
 }
 
-// environmentFile is the name of a backup's settings from flags and variables.
-const environmentFile = "secrets.env"
+// The names of a backup's settings.
+const (
+	configFile      = "hubbub.yaml"
+	environmentFile = "secrets.env" // from flags and variables
+)
 
 // settingsFiles returns the configuration file, the settings given outside it, and the configured keys on which
 // invitations and tokens depend. Other secrets outside the file are only named, like the unknown settings, since they
@@ -210,7 +213,7 @@ func settingsFiles(
 		if err != nil {
 			return nil, fmt.Errorf("read the configuration: %w", err)
 		}
-		files["hubbub.yaml"] = string(content)
+		files[configFile] = string(content)
 	}
 	var apiKeys, clusterKeys []string
 	for _, key := range cfg.APIKey {

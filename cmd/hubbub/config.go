@@ -16,7 +16,6 @@ import (
 	"golang.org/x/sys/unix"
 
 	"hubbub/cluster/redisconn"
-	"hubbub/cmd/internal/backup"
 	"hubbub/cmd/internal/locate"
 	"hubbub/cmd/internal/settings"
 	"hubbub/internal/edge/certs"
@@ -26,6 +25,7 @@ import (
 
 type configCommand struct {
 	Check configCheckCommand `cmd:"" help:"Validate the settings of serve without starting the server."`
+	Show  configShowCommand  `cmd:"" help:"Print the settings of serve with their sources, without secrets."`
 }
 
 // configCheckCommand takes the same flags, environment and file as serve.
@@ -143,11 +143,7 @@ func checkEnvironment(ctx context.Context, cfg *settings.Server, log *slog.Logge
 			return err
 		}
 	}
-	if cfg.Backups.Folder != "" && !backup.IsURL(cfg.Backups.Folder) {
-		if err := checkWritable(cfg.Backups.Folder); err != nil {
-			log.Warn("backups will fail", "err", err)
-		}
-	}
+	warnAboutBackupFolder(cfg, log)
 	if cfg.SIP.Prompts != "" {
 		if _, err := loadPrompts(cfg); err != nil {
 			return err

@@ -140,6 +140,14 @@ func TestUsage(t *testing.T) {
 	}
 }
 
+func TestHelpGroupsEveryCommand(t *testing.T) {
+	t.Parallel()
+	for _, command := range commandModel(t).Children {
+		assert.NotNil(t, command.Group, command.Name)
+	}
+	assert.Regexp(t, `\nData\n +backup .*\n +restore `, runBinary(t, nil, "--help").printed(t))
+}
+
 func TestHelpAliases(t *testing.T) {
 	t.Parallel()
 	help := runBinary(t, nil).printed(t)

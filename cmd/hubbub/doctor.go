@@ -142,7 +142,7 @@ func (c *doctorCommand) review(ctx context.Context, srv *locate.Server) (invalid
 		cfg.Data = "" // locate has filled in the default
 	}
 	if c.Backups != "" {
-		cfg.Backups.Folder = "" // only for this run, and maybe a single backup
+		cfg.Backups = settings.Defaults().Backups // only for this run, and maybe a single backup
 	}
 	invalid, doubtful = reviewSettings(ctx, &cfg)
 	for i, err := range invalid {
@@ -170,8 +170,7 @@ func reviewSettings(ctx context.Context, cfg *settings.Server) (invalid []error,
 	if err != nil {
 		invalid = append(invalid, err)
 	}
-	warnAboutDeletion(cfg, log)
-	warnAboutUploads(cfg, log)
+	warnAboutMistakes(cfg, log)
 	for lines := json.NewDecoder(&warnings); ; {
 		var line struct{ Msg, Err, Hint string }
 		if lines.Decode(&line) != nil {

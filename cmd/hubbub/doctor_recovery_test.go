@@ -220,3 +220,31 @@ func TestInterruptedRestoreStopsCommands(t *testing.T) {
 	codes, _ := diagnose(t, "--data="+data)
 	assert.Contains(t, codes, "restore_pending")
 }
+
+func TestDamageBeforeTheFirstBackupIsFound(t *testing.T) {
+	t.Parallel()
+	u := startUsedServer(t, "")
+	u.signal(syscall.SIGTERM)
+	files, err := filepath.Glob(filepath.Join(u.data, filesFolder, "??", "*"))
+	require.NoError(t, err)
+	require.NotEmpty(t, files)
+	for _, file := range files {
+		require.NoError(t, os.WriteFile(file, make([]byte, len(logcapture.File(t, file))), 0o600))
+	}
+	none := "--backups=" + t.TempDir()
+	codes, _ := diagnose(t, "--data="+u.data, none)
+	assert.Contains(t, codes, "uploads_lost")
+	first := runHere(t, nil, "backup", t.TempDir(), "--data="+u.data, none)
+	assert.Equal(t, exitFailed, first.code)
+	assert.Contains(t, first.stderr, filepath.Base(files[0]))
+}
+
+func TestDoctorsOwnBackupsFlagLeavesTheScheduleValid(t *testing.T) {
+	t.Parallel()
+	data, backups, config := dataWithAccount(t, "own"), t.TempDir(), filepath.Join(t.TempDir(), "hubbub.yaml")
+	schedule := "backup-keep: 3\nbackup-time: 03:30\nbackups: " + t.TempDir()
+	require.NoError(t, os.WriteFile(config, []byte(schedule), 0o600))
+	runHere(t, nil, "backup", backups, "--data="+data).printed(t)
+	codes, _ := diagnose(t, "--config="+config, "--data="+data, "--backups="+backups)
+	assert.Empty(t, codes)
+}

@@ -27,29 +27,34 @@ const (
 	exitConfig = 78
 )
 
-// commandLine declares the subcommands.
+// commandLine declares the subcommands, in the order and the groups of --help.
 type commandLine struct {
-	Serve      serveCommand      `cmd:"" help:"Run the server."`
-	Loadtest   loadtestCommand   `cmd:"" help:"Load test a server."`
-	Chat       chatCommand       `cmd:"" help:"Chat from a terminal or a script."`
-	Remote     remoteCommand     `cmd:"" help:"Press push-to-talk, or toggle mute or deafen, from a hotkey tool."`
-	Invite     inviteCommand     `cmd:"" help:"Print an invitation link for a room."`
-	Account    accountCommand    `cmd:"" help:"Manage user accounts."`
-	AuditLog   auditLogCommand   `cmd:"" help:"Print the audit log as CSV or JSON lines."`
-	Check      checkCommand      `cmd:"" help:"Diagnose connectivity from this machine to a server."`
-	Token      tokenCommand      `cmd:"" help:"Print a signed access token."`
-	Backup     backupCommand     `cmd:"" help:"Back up the database and uploaded files. The server may be running."`
-	Restore    restoreCommand    `cmd:"" help:"Restore a backup."`
-	Doctor     doctorCommand     `cmd:"" help:"Check the server's configuration, data and backups, and repair what is safe."`
-	Migrate    migrateCommand    `cmd:"" help:"Copy a stopped server's data to PostgreSQL, and its files to S3."`
-	Config     configCommand     `cmd:"" help:"Check the server's settings."`
-	Nodes      nodesCommand      `cmd:"" help:"List the nodes of a running cluster and their links."`
-	Rooms      roomsCommand      `cmd:"" help:"List the rooms of a running cluster and their owner nodes."`
-	Where      whereCommand      `cmd:"" help:"Show which node owns a room."`
-	Webhooks   webhooksCommand   `cmd:"" help:"Show pending webhook deliveries and their errors."`
-	Completion completionCommand `cmd:"" help:"Print a shell completion script."`
-	Man        manCommand        `cmd:"" help:"Print the manual page, in roff format."`
-	Version    versionCommand    `cmd:"" help:"Print the version."`
+	Serve  serveCommand  `cmd:"" group:"Server" help:"Run the server."`
+	Config configCommand `cmd:"" group:"Server" help:"Check or show the server's settings."`
+	Doctor doctorCommand `cmd:"" group:"Server" help:"Check the server's configuration, data and backups, and repair what is safe."`
+	Check  checkCommand  `cmd:"" group:"Server" help:"Diagnose connectivity from this machine to a server."`
+
+	Invite   inviteCommand   `cmd:"" group:"Users" help:"Print an invitation link for a room."`
+	Account  accountCommand  `cmd:"" group:"Users" help:"Manage user accounts."`
+	Token    tokenCommand    `cmd:"" group:"Users" help:"Print a signed access token."`
+	AuditLog auditLogCommand `cmd:"" group:"Users" help:"Print the audit log as CSV or JSON lines."`
+
+	Backup  backupCommand  `cmd:"" group:"Data" help:"Back up the database and uploaded files. The server may be running."`
+	Restore restoreCommand `cmd:"" group:"Data" help:"Restore a backup."`
+	Migrate migrateCommand `cmd:"" group:"Data" help:"Copy a stopped server's data to PostgreSQL, and its files to S3."`
+
+	Nodes    nodesCommand    `cmd:"" group:"Monitoring" help:"List the nodes of a running cluster and their links."`
+	Rooms    roomsCommand    `cmd:"" group:"Monitoring" help:"List the rooms of a running cluster and their owner nodes."`
+	Where    whereCommand    `cmd:"" group:"Monitoring" help:"Show which node owns a room."`
+	Webhooks webhooksCommand `cmd:"" group:"Monitoring" help:"Show pending webhook deliveries and their errors."`
+
+	Chat     chatCommand     `cmd:"" group:"Clients" help:"Chat from a terminal or a script."`
+	Remote   remoteCommand   `cmd:"" group:"Clients" help:"Press push-to-talk, or toggle mute or deafen, from a hotkey tool."`
+	Loadtest loadtestCommand `cmd:"" group:"Clients" help:"Load test a server."`
+
+	Completion completionCommand `cmd:"" group:"Other" help:"Print a shell completion script."`
+	Man        manCommand        `cmd:"" group:"Other" help:"Print the manual page, in roff format."`
+	Version    versionCommand    `cmd:"" group:"Other" help:"Print the version."`
 
 	PrintVersion versionFlag `name:"version" help:"Print the version."`
 }

@@ -229,6 +229,7 @@ func (r *restoreCommand) restore(ctx context.Context, srv *locate.Server, stdout
 	if len(restored.Settings) > 0 {
 		fmt.Fprintf(stdout, "The backup's settings differ from this server's, and were not applied. They are in %s.\n",
 			strings.Join(restored.Settings, " and "))
+		warnAboutStores(srv, restored.Settings, stderr)
 		for line := range strings.Lines(from.Setting(environmentFile)) {
 			if variable, omitted := strings.CutPrefix(line, settings.OmittedPrefix); omitted {
 				fmt.Fprintf(stdout, "The server that was backed up also had %s, which is not in the backup.\n",
@@ -237,6 +238,26 @@ func (r *restoreCommand) restore(ctx context.Context, srv *locate.Server, stdout
 		}
 	}
 	return restoreLosses(from, restored, stderr)
+}
+
+// warnAboutStores says if the configuration file among the restored ones leads away from the restored data.
+func warnAboutStores(srv *locate.Server, restored []string, stderr diagnostics) {
+	for _, path := range restored {
+		file, err := settings.FromFile(path)
+		if err != nil || !strings.HasSuffix(path, configFile) {
+			continue
+		}
+		for _, name := range srv.Misses(file) {
+			remedy := "remove `" + name + "` from it, or restore again with that --" + name
+			if name == "data" {
+				remedy = "set `data: " + srv.Folder + "` in it"
+				if file[name] != "" {
+					remedy += ", or restore again with --data=" + file[name]
+				}
+			}
+			fmt.Fprintf(stderr, "Warning: with %s, the server would not find what was restored: %s.\n", path, remedy)
+		}
+	}
 }
 
 func explainChoice(from *backup.Choice, stdout io.Writer, stderr diagnostics) {

@@ -168,3 +168,17 @@ func TestDoctorAsksServerAboutFullDisk(t *testing.T) {
 	}).Run(t.Context(), func(check doctor.Check) { printed += fmt.Sprint(check) })
 	assert.Contains(t, printed, "Do not restart")
 }
+
+func TestRestoreWarnsIfTheBackupsConfigurationNamesOtherStores(t *testing.T) {
+	t.Parallel()
+	data, backups, config := dataWithAccount(t, "own"), t.TempDir(), filepath.Join(t.TempDir(), "hubbub.yaml")
+	require.NoError(t, os.WriteFile(config, []byte("data: "+data), 0o600))
+	runHere(t, nil, "backup", backups, "--config="+config).printed(t)
+	elsewhere := t.TempDir()
+	assert.Contains(t, runHere(t, nil, "restore", backups, "--data="+elsewhere).stderr,
+		"set `data: "+elsewhere+"` in it, or restore again with --data="+data)
+	require.NoError(t, os.RemoveAll(data))
+	same := runHere(t, nil, "restore", backups, "--data="+data)
+	assert.Contains(t, same.printed(t), "restored-hubbub.yaml")
+	assert.NotContains(t, same.stderr, "would not find")
+}

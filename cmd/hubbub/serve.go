@@ -26,6 +26,7 @@ import (
 	"hubbub/service/chat/translation"
 	"hubbub/service/user/accounts"
 	"hubbub/sfu"
+	"hubbub/sfu/port"
 	"hubbub/web"
 )
 
@@ -55,6 +56,7 @@ func (s *serveCommand) Run(stdout io.Writer, args arguments) error {
 	context.AfterFunc(ctx, stop)
 	reloads := newReloader(args, &s.Server, stop)
 	log := newLogger(os.Stderr, &reloads.level)
+	warnAboutSkippedConfig(&s.Server, log)
 	if err := applyRestore(ctx, &s.Server, log); err != nil {
 		return err
 	}
@@ -88,6 +90,7 @@ func serve(
 		MediaPort:        cfg.MediaPort,
 		MediaIPs:         cfg.MediaIP,
 		DynamicAddresses: cfg.MediaByName,
+		InternalNetworks: containerNetworks(cfg, inContainer()),
 		Workers:          cfg.MediaWorkers,
 		Slots:            slots,
 		VideoSlots:       cfg.VideoSlots,
@@ -233,8 +236,14 @@ func serve(
 	running.Go(restoreWatcher(failed, cfg, log))
 	if backups != nil {
 		registry.MustRegister(backups)
-		running.Go(func() error { backups.Run(failed); return nil })
 	}
+	running.Go(func() error {
+		warnAboutBackups(failed, cfg, database, log) // first: a backup would create a missing folder
+		if backups != nil {
+			backups.Run(failed)
+		}
+		return nil
+	})
 	running.Go(func() error { deps.publishLoad(failed, front.Participants); return nil })
 	running.Go(func() error { newAddressWatcher(cfg, media, publicLn, log).run(failed); return nil })
 
@@ -246,6 +255,9 @@ func serve(
 	reportStarted()
 	warnAboutConfig(cfg, log)
 	warnAboutSetup(log)
+	if local, err := port.LocalAddresses(); err == nil {
+		warnAboutForwardedIPv6(cfg, local, log)
+	}
 	mediaAddresses := describeMedia(media.Addresses())
 	log.Info("serving", "version", version(), "node", node, "listen", listener.Addr().String(),
 		"admin", adminListener.Addr().String(), "media", mediaAddresses, "redirect", publicLn.redirectAddress())
@@ -277,11 +289,17 @@ func serve(
 
 // portHint returns advice to append to a listen error, or "".
 func portHint(err error) string {
-	switch {
-	case errors.Is(err, syscall.EADDRINUSE):
+	if errors.Is(err, syscall.EADDRINUSE) {
 		return " (the port is in use: stop the other program or choose another port. To run a second server: " + secondServerCommand + "--data=memory)"
-	case errors.Is(err, syscall.EACCES):
-		return " (ports below 1024 require root: run with sudo)"
+	}
+	return privilegeHint(err)
+}
+
+// privilegeHint is the part of portHint that applies to every listener.
+func privilegeHint(err error) string {
+	if errors.Is(err, syscall.EACCES) {
+		return " (ports below 1024 require root: run with sudo, or start a container with " +
+			"--sysctl net.ipv4.ip_unprivileged_port_start=0)"
 	}
 	return ""
 }
@@ -397,8 +415,7 @@ func warnAboutConfig(cfg *settings.Server, log *slog.Logger) {
 	}
 	warnAboutLimits(cfg, log)
 	warnAboutPhone(cfg.SIP, log)
-	warnAboutDeletion(cfg, log)
-	warnAboutUploads(cfg, log)
+	warnAboutMistakes(cfg, log)
 	if !edge.IsLoopback(cfg.AdminListen) {
 		log.Warn("admin endpoint is unauthenticated and reachable from other machines", "admin-listen", cfg.AdminListen)
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"hubbub/cmd/internal/backup"
+	"hubbub/cmd/internal/doctor"
 	"hubbub/cmd/internal/settings"
 	"hubbub/internal/storage"
 )
@@ -63,6 +64,26 @@ func openBackups(
 		config.Shared = database
 	}
 	return backup.NewSchedule(config), nil
+}
+
+// backupCheckTimeout limits how long warnAboutBackups waits for the database and for a bucket.
+const backupCheckTimeout = 30 * time.Second
+
+// warnAboutBackups logs what doctor finds about the backups. database may be nil.
+func warnAboutBackups(ctx context.Context, cfg *settings.Server, database *storage.DB, log *slog.Logger) {
+	if database == nil {
+		return
+	}
+	warnAboutBackupFolder(cfg, log)
+	limited, cancel := context.WithTimeout(ctx, backupCheckTimeout)
+	defer cancel()
+	d := doctor.Doctor{Settings: cfg, Require: func(...string) error { return nil }}
+	for _, f := range d.CheckBackupsAtStart(limited, database) {
+		if ctx.Err() == nil {
+			log.Warn(f.Message, "check", "backups", "finding", f.Code, "items", f.Items[:min(len(f.Items), shownItems)],
+				"hint", f.Advice)
+		}
+	}
 }
 
 // applyRestore switches to a staged restore. Call it before the keys in the data folder are read.

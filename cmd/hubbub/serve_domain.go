@@ -70,15 +70,10 @@ func deriveFromDomain(ctx context.Context, cfg *settings.Server) error {
 	return nil
 }
 
-// cgnatRange is the carrier-grade NAT range (RFC 6598), also used by VPNs.
-var cgnatRange = netip.MustParsePrefix("100.64.0.0/10")
-
 // hasPublicIPv4 reports whether any address is a public IPv4 address, which is not the case behind NAT or in a
 // container.
 func hasPublicIPv4(local []netip.Addr) bool {
-	return slices.ContainsFunc(local, func(a netip.Addr) bool {
-		return a.Is4() && a.IsGlobalUnicast() && !a.IsPrivate() && !cgnatRange.Contains(a)
-	})
+	return slices.ContainsFunc(local, func(a netip.Addr) bool { return a.Is4() && port.IsPublic(a) })
 }
 
 // resolveWithLocal resolves name and appends the local addresses, because clients on the same LAN may not be able to

@@ -61,7 +61,7 @@ func openPublic(
 		var err error
 		if p.redirect, err = listening.Listen(ctx, "tcp", cfg.RedirectListen); err != nil {
 			log.Warn("HTTP to HTTPS redirect disabled: listen failed", "redirect-listen", cfg.RedirectListen,
-				"err", err)
+				"err", err.Error()+privilegeHint(err))
 		}
 	}
 	return p, nil
@@ -110,7 +110,7 @@ func (p *publicListener) openRelay(ctx context.Context, media []netip.AddrPort) 
 		var listening net.ListenConfig
 		l, err := listening.Listen(ctx, "tcp", p.cfg.TURNListen)
 		if err != nil {
-			return fmt.Errorf("--turn-listen: %w", err)
+			return fmt.Errorf("--turn-listen: %w%s", err, privilegeHint(err))
 		}
 		if p.getCertificate != nil {
 			l = tls.NewListener(l, p.tlsConfig(turnProtocol))

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"hubbub/cmd/internal/backup"
 	"hubbub/cmd/internal/locate"
 	"hubbub/cmd/internal/settings"
 	"hubbub/web"
@@ -31,6 +32,36 @@ func warnAboutLimits(cfg *settings.Server, log *slog.Logger) {
 		if proxy.Bits() == 0 {
 			log.Warn("every address is a trusted proxy: clients can spoof their address, and evade limits and bans",
 				"trusted-proxies", proxy.String(), "hint", "list only your proxies")
+		}
+	}
+}
+
+// warnAboutSkippedConfig logs the files that other commands take for this server's configuration, if it has none. Call
+// it before publishServer, which replaces the record of the last start.
+func warnAboutSkippedConfig(cfg *settings.Server, log *slog.Logger) {
+	if cfg.Config != "" {
+		return
+	}
+	folder, _ := dataFolder(cfg.Data) // "" without a home directory
+	for _, file := range thisMachine().Configs(string(folder)) {
+		log.Warn("not using the configuration file: serve reads one only with --config", "hint", "--config="+file)
+	}
+}
+
+// warnAboutMistakes logs valid settings that are unlikely to be meant. doctor reports the same.
+func warnAboutMistakes(cfg *settings.Server, log *slog.Logger) {
+	for _, remedy := range cfg.Unused() {
+		log.Warn("settings have no effect", "hint", remedy)
+	}
+	warnAboutDeletion(cfg, log)
+	warnAboutUploads(cfg, log)
+}
+
+// warnAboutBackupFolder may block, if the folder is on a network file system.
+func warnAboutBackupFolder(cfg *settings.Server, log *slog.Logger) {
+	if cfg.Backups.Folder != "" && !backup.IsURL(cfg.Backups.Folder) {
+		if err := checkWritable(cfg.Backups.Folder); err != nil {
+			log.Warn("backups will fail", "err", err)
 		}
 	}
 }

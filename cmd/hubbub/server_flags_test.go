@@ -22,7 +22,7 @@ import (
 func TestEveryCommandLocatesItsServer(t *testing.T) {
 	t.Parallel()
 	exempt := []string{
-		"serve", "config check", // take all settings
+		"serve", "config check", "config show", // take all settings
 		"loadtest", "chat", "remote", "check", // clients of any server
 		"completion", "man", "version",
 	}

@@ -8,6 +8,7 @@ import (
 
 	"hubbub/cmd/internal/backup"
 	"hubbub/cmd/internal/settings"
+	"hubbub/internal/storage"
 	"hubbub/service/admin/serverstatus"
 )
 
@@ -35,6 +36,22 @@ func (d *Doctor) listBackups(ctx context.Context) (where string, backups []*back
 	return repository.String(), backups, err
 }
 
+// CheckBackupsAtStart is the check of backups for a starting server. It needs only Settings and Require. It reads no
+// backup's content, and leaves a failed, overdue or first backup to the schedule, which is about to make it.
+func (d *Doctor) CheckBackupsAtStart(ctx context.Context, db *storage.DB) []Finding {
+	if d.Settings.Backups.Folder != "" {
+		select {
+		case <-db.Opened():
+			d.db, d.intact = db, true
+		case <-ctx.Done():
+		}
+	}
+	d.starting = true
+	var r result
+	r.end(d.checkBackups(ctx, &r))
+	return r.Findings
+}
+
 func (d *Doctor) checkBackups(ctx context.Context, r *result) error {
 	if d.inMemory() {
 		return r.skip("in memory")
@@ -47,7 +64,10 @@ func (d *Doctor) checkBackups(ctx context.Context, r *result) error {
 		r.warn("backups_off", "No backups are scheduled.", "Set `backups` to a folder on another disk, or to a bucket.")
 		return nil
 	}
-	failure := backup.LastFailure(d.Folder)
+	var failure string
+	if !d.starting {
+		failure = backup.LastFailure(d.Folder)
+	}
 	if failure != "" {
 		r.fail("backup_failed", "The server's last backup, or the deletion of old ones, has failed.",
 			"Remove the cause. The server's user must be able to read, write and delete there. "+
@@ -60,10 +80,13 @@ func (d *Doctor) checkBackups(ctx context.Context, r *result) error {
 		if repository, err := backup.OpenRepository(d.Settings.Backups.Folder); err == nil && repository.Absent() {
 			r.warn("backups_absent", "The folder for backups does not exist.",
 				"Check that its disk is mounted, and restart the server.", where)
-		} else if failure == "" {
+		} else if failure == "" && !d.starting {
 			r.warn("backups_none", "There is no backup yet.",
 				"A running server makes the first within minutes. If it does not, its log says why.", where)
 		}
+		return nil
+	}
+	if d.starting {
 		return nil
 	}
 	newest := backups[0]

@@ -49,6 +49,7 @@ type Doctor struct {
 	db           *storage.DB // nil if it cannot be used
 	intact       bool        // the database's tables are undamaged
 	searchDamage []string
+	starting     bool // see CheckBackupsAtStart
 }
 
 // Run passes each result to report. It stops when ctx is done.
@@ -70,14 +71,7 @@ func (d *Doctor) Run(ctx context.Context, report func(Check)) {
 		if ctx.Err() != nil {
 			return
 		}
-		if err != nil {
-			r.fail(
-				"check_failed",
-				"The check could not be completed.",
-				"Remove the cause and check again.",
-				err.Error(),
-			)
-		}
+		r.end(err)
 		report(Check(*r))
 	}
 }
@@ -101,6 +95,13 @@ func (r *result) fail(code, message, advice string, items ...string) {
 
 func (r *result) warn(code, message, advice string, items ...string) {
 	r.add(Finding{Code: code, Severity: serverstatus.Warning, Message: message, Advice: advice, Items: items})
+}
+
+// end records the error, if any, that has ended the check.
+func (r *result) end(err error) {
+	if err != nil {
+		r.fail("check_failed", "The check could not be completed.", "Remove the cause and check again.", err.Error())
+	}
 }
 
 func (r *result) skip(why string) error {

@@ -52,6 +52,8 @@ type Server struct {
 
 	// Given has the settings that are not from the configuration file, but from flags, variables and credentials.
 	Given settings.Values
+	// Layers are the server's flags, variables and credentials, by precedence.
+	Layers []settings.Layer
 	// Invalid has the settings whose value is malformed or in an unreadable file.
 	Invalid map[string]error
 	// Unknown has the settings that the server was started with and whose value was not found.
@@ -71,7 +73,7 @@ func (m Machine) Find(given settings.Values) *Server {
 	s := &Server{
 		Folder: found.folder, Running: found.running, Unknown: make(map[string]error), explicit: explicit, unclear: err,
 	}
-	s.Service, s.Starting, s.others = found.service, found.starting, found.others
+	s.Service, s.Starting, s.others, s.Layers = found.service, found.starting, found.others, found.layers
 	s.Complete, s.UnknownVariables = found.service && found.complete, found.misspelled
 	values := maps.Clone(explicit)
 	values.Fill(found.given)
@@ -175,6 +177,24 @@ func (s *Server) Explain(err error) error {
 		return &settings.Error{Setting: invalid.Setting, Problem: invalid.Problem + s.source(invalid.Setting)}
 	}
 	return err
+}
+
+// Misses returns the settings with which a server would not use this one's data, if file replaced its configuration
+// file.
+func (s *Server) Misses(file settings.Values) (names []string) {
+	if data := file["data"]; data != "" && !sameFile(data, s.Folder) ||
+		data == "" && s.sources["data"] == "the file "+s.Config {
+		names = append(names, "data")
+	}
+	secretFiles := settings.SecretFileSettings()
+	for name, current := range stores(s.Settings) {
+		if file[name] != "" && describe(name, file[name]) != describe(name, *current) ||
+			file[secretFiles[name]] != "" && *current == "" {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
 }
 
 // Unclear returns an error if it is in doubt which server is meant, or if its configuration cannot be read.

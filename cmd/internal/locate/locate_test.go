@@ -329,3 +329,53 @@ func TestSwitchBetweenPostgresDatabasesIsFound(t *testing.T) {
 	assert.Equal(t, []string{"database"}, s.Switching)
 	require.Error(t, s.Require("database"), "commands must not act on the next database")
 }
+
+func TestCommandsFollowAChangedDataFolder(t *testing.T) {
+	t.Parallel()
+	for _, path := range []string{serviceConfig, "/own.yaml"} {
+		m := newMachine(t)
+		config, moved := m.Root+path, m.Root+"/srv"
+		put(t, m, path, "")
+		publish(t, m, m.Own, "--config="+config)()
+		put(t, m, path, "data: ROOT/srv")
+		assert.Equal(t, moved, m.Find(settings.Values{"config": config}).Folder, "before the next start")
+		assert.Equal(t, m.Own, m.Find(settings.Values{}).Folder, "the only data")
+		publish(t, m, moved, "--config="+config)()
+		for _, given := range []settings.Values{{"config": config}, {}} {
+			s := m.Find(given)
+			require.NoError(t, s.Unclear())
+			require.NoError(t, s.RequireOnly())
+			assert.Equal(t, moved, s.Folder, path)
+		}
+		assert.Equal(t, m.Own, m.Find(settings.Values{"data": m.Own}).Folder)
+	}
+}
+
+func TestConfigsNamesTheServicesFile(t *testing.T) {
+	t.Parallel()
+	m := newMachine(t)
+	assert.Empty(t, m.Configs(m.Own))
+	put(t, m, serviceConfig, "")
+	assert.Equal(t, []string{m.Root + serviceConfig}, m.Configs(m.Own))
+}
+
+func TestServicesSettingsKeepTheirSources(t *testing.T) {
+	t.Parallel()
+	m := newMachine(t)
+	install(t, m, "")
+	put(t, m, dropIn, "[Service]\nEnvironment=HUBBUB_GRACE=1s\nLoadCredential=database:ROOT/url")
+	put(t, m, "/url", postgresURL)
+	assert.Subset(t, settings.Show(m.Find(settings.Values{}).Layers, nil), []settings.Shown{
+		{Name: "grace", Source: "variable", Value: "1s"}, {Name: "database", Source: "credential", Value: "(hidden)"},
+	})
+}
+
+func TestMissesNamesStoresThatAnotherFileWouldChange(t *testing.T) {
+	t.Parallel()
+	m := newMachine(t)
+	install(t, m, "data: ROOT/srv")
+	s := m.Find(settings.Values{})
+	assert.Empty(t, s.Misses(settings.Values{"data": m.Root + "/srv"}))
+	assert.Equal(t, []string{"data", "database", "files"},
+		s.Misses(settings.Values{"database": postgresURL, "files-url-file": "/url"}))
+}

@@ -23,12 +23,13 @@ type Machine struct {
 // candidate is a data folder, and how its server is started.
 type candidate struct {
 	folder     string
-	given      settings.Values // by flags, environment and credentials
-	encrypted  []string        // settings in credentials that only systemd can read
-	directory  string          // the server's working directory, if known
-	service    bool            // given is from a unit
-	complete   bool            // the unit has no source of settings that was not read
-	misspelled []string        // unknown HUBBUB_ variables of the unit
+	given      settings.Values  // by flags, environment and credentials
+	layers     []settings.Layer // given, by source
+	encrypted  []string         // settings in credentials that only systemd can read
+	directory  string           // the server's working directory, if known
+	service    bool             // given is from a unit
+	complete   bool             // the unit has no source of settings that was not read
+	misspelled []string         // unknown HUBBUB_ variables of the unit
 	record     *record
 
 	configured  bool // its configuration exists
@@ -62,7 +63,7 @@ func (m Machine) choose(explicit settings.Values) (candidate, error) {
 			return candidate{folder: cmp.Or(explicit["data"], m.Own)}, configError(err)
 		}
 	}
-	all := m.candidates()
+	all := m.candidates(explicit["config"])
 	usesFile := func(c candidate) bool { return file != nil && sameFile(c.given["config"], explicit["config"]) }
 	switch data := cmp.Or(explicit["data"], file["data"]); {
 	case explicit["data"] == "" && slices.ContainsFunc(all, usesFile):
@@ -95,12 +96,15 @@ func (m Machine) choose(explicit settings.Values) (candidate, error) {
 	return found, nil
 }
 
-// candidates returns the systemd service, the user's default folder and the user's running servers.
-func (m Machine) candidates() []candidate {
+// candidates returns the systemd service, the user's default folder and the user's running servers. config is the
+// file that the command was given, or "".
+func (m Machine) candidates(config string) []candidate {
 	all := []candidate{m.service().inspect()}
 	for _, folder := range append([]string{m.Own}, m.runningFolders()...) {
-		if folder != "" && !slices.ContainsFunc(all, func(c candidate) bool { return sameFile(c.folder, folder) }) {
-			all = append(all, candidate{folder: folder}.inspect())
+		found := candidate{folder: folder}.inspect().successor(config)
+		if folder != "" &&
+			!slices.ContainsFunc(all, func(c candidate) bool { return sameFile(c.folder, found.folder) }) {
+			all = append(all, found)
 		}
 	}
 	return all
@@ -185,17 +189,51 @@ func (c candidate) inspect() candidate {
 	if c.record == nil || c.service && !c.record.ByHand || !sameFile(c.record.Folder, c.folder) {
 		return c
 	}
-	assumed := c.given
-	c.service, c.given, c.directory = false, make(settings.Values), c.record.Directory
+	assumed := c
+	c.service, c.given, c.layers, c.directory = false, make(settings.Values), nil, c.record.Directory
 	if c.running {
-		c.given = c.record.ofProcess()
+		arguments, environment := c.record.ofProcess()
+		c.add(settings.SourceFlag, settings.FromArguments(arguments))
+		c.add(settings.SourceVariable, settings.FromEnvironment(environment))
 		c.resolvePaths(c.given)
 	}
-	c.given.Fill(c.record.Given)
+	c.add(settings.SourceLastStart, c.record.Given)
 	if !c.record.ByHand {
-		c.given.Fill(assumed)
+		c.given.Fill(assumed.given)
+		c.layers = append(c.layers, assumed.layers...)
 	}
 	return c
+}
+
+// add adds a source of lower precedence to the given settings.
+func (c *candidate) add(source string, values settings.Values) {
+	c.given.Fill(values)
+	c.layers = append(c.layers, settings.Layer{Source: source, Values: values})
+}
+
+// successor returns the server in the data folder that a stopped server's configuration file names by now, if that
+// folder has data or the command was given the file. Otherwise it returns c.
+func (c candidate) successor(config string) candidate {
+	file, _ := settings.FromFile(c.given["config"]) // Find reports an error
+	c.resolvePaths(file)
+	data := file["data"]
+	if c.running || c.given["data"] != "" || data == "" || data == settings.InMemory || sameFile(data, c.folder) {
+		return c
+	}
+	next := candidate{folder: data, given: c.given, layers: c.layers, directory: c.directory}.inspect()
+	if next.hasData || sameFile(config, c.given["config"]) {
+		return next
+	}
+	return c
+}
+
+// Configs returns the existing configuration files of the service, and of the last start in a data folder.
+func (m Machine) Configs(folder string) []string {
+	files := []string{m.service().given["config"]}
+	if last, _, _ := readRecord(folder); last != nil && sameFile(last.Folder, folder) {
+		files = append(files, last.Given["config"])
+	}
+	return slices.DeleteFunc(slices.Compact(files), func(file string) bool { return !exists(file) })
 }
 
 func (c *candidate) note(err error) {

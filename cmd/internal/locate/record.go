@@ -179,20 +179,18 @@ func readRecord(folder string) (r *record, running bool, err error) {
 	return r, errors.Is(syscall.Flock(int(file.Fd()), syscall.LOCK_SH|syscall.LOCK_NB), syscall.EWOULDBLOCK), nil
 }
 
-// ofProcess returns the settings in the running server's command line and environment, as far as Linux shows them to
-// this user (proc(5)). Another process has the ID if the server runs in another PID namespace.
-func (r *record) ofProcess() settings.Values {
+// ofProcess returns the running server's command line and environment, as far as Linux shows them to this user
+// (proc(5)). Another process has the ID if the server runs in another PID namespace.
+func (r *record) ofProcess() (arguments, environment []string) {
 	process := "/proc/" + strconv.Itoa(r.PID)
 	if !holds(process, filepath.Join(r.Folder, recordFile)) {
-		return make(settings.Values)
+		return nil, nil
 	}
 	read := func(name string) []string {
 		content, _ := os.ReadFile(process + name) //nolint:gosec // see above
 		return strings.Split(string(content), "\x00")
 	}
-	values := settings.FromArguments(read("/cmdline"))
-	values.Fill(settings.FromEnvironment(read("/environ")))
-	return values
+	return read("/cmdline"), read("/environ")
 }
 
 // holds reports whether a process has a file open.

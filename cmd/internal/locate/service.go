@@ -37,7 +37,7 @@ type unit map[string][]string
 
 // service returns the systemd service. Without a unit, it assumes the one that Hubbub ships.
 func (m Machine) service() candidate {
-	c := candidate{}
+	c := candidate{given: make(settings.Values)}
 	u := unit{"EnvironmentFile": {"-" + m.Root + serviceEnv}}
 	if _, err := os.Stat(m.Root + serviceConfig); !errors.Is(err, fs.ErrNotExist) {
 		u["ExecStart"] = []string{"hubbub serve --config=" + m.Root + serviceConfig}
@@ -53,10 +53,11 @@ func (m Machine) service() candidate {
 		c.starting = c.starting || err == nil && time.Since(info.ModTime()).Abs() < maxStart
 	}
 	c.directory = cmp.Or(strings.TrimPrefix(u.last("WorkingDirectory"), "-"), "/")
-	c.given = settings.FromArguments(words(u.last("ExecStart")))
+	c.add(settings.SourceFlag, settings.FromArguments(words(u.last("ExecStart"))))
 	variables := c.environment(u)
-	c.given.Fill(settings.FromEnvironment(variables))
+	c.add(settings.SourceVariable, settings.FromEnvironment(variables))
 	m.addCredentials(&c, u)
+	c.add(settings.SourceCredential, maps.Clone(c.given)) // the earlier layers hide all but the credentials
 	c.misspelled = settings.Unknown(variables)
 	c.complete = len(c.encrypted) == 0 && startsDirectly.MatchString(u.last("ExecStart"))
 	c.resolvePaths(c.given)

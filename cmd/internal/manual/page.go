@@ -121,5 +121,5 @@ Invalid usage.
 Invalid configuration, for
 .B serve
 and
-.BR "config check" .
+.BR config .
 `

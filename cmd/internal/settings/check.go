@@ -118,7 +118,8 @@ func (s *Server) checkListen() error {
 	}
 	if !edge.IsLoopback(s.Listen) && !s.Public() && len(s.APIKey) == 0 && !s.AllowGuests {
 		return fmt.Errorf(
-			"%s is reachable from other machines and has no authentication: set --api-key, or --allow-guests if this is intended",
+			"%s is reachable from other machines and has no authentication: set --domain for HTTPS, or --public-url "+
+				"behind a reverse proxy. For your own backend's tokens set --api-key, or to admit anyone --allow-guests",
 			s.Listen,
 		)
 	}
