@@ -202,7 +202,6 @@ func TestDocumentedSettingsExist(t *testing.T) {
 		"patches":    "a kustomization",
 		"paths":      "the configuration of MediaMTX",
 		"rule_files": "the configuration of Prometheus",
-		"services":   "a Compose file",
 
 		"allow-unencrypted": "an attribute of <hubbub-room>",
 		"data-testid":       "an HTML attribute",
