@@ -81,7 +81,11 @@ func TestUtterancesDuringAFailoverArriveOnce(t *testing.T) {
 		c.send("3", "pending")
 		c.send("3", "text")
 		time.Sleep(2 * utteranceTTL)
-		require.Equal(t, []string{"1 text", "2 pending", "2 text", "3 text"}, c.read())
+		// A new stream repeats only an utterance's last stage, so "3 pending" arrives if the streams were open by then.
+		require.Contains(t, [][]string{
+			{"1 text", "2 pending", "2 text", "3 text"},
+			{"1 text", "2 pending", "2 text", "3 pending", "3 text"},
+		}, c.read())
 	})
 }
 
