@@ -81,7 +81,8 @@ func (s *Service) setCaptionSettings(ctx context.Context, c caller.Request, in c
 			return s.cfg.SetSpeech(ctx, c.Caller, name, in.Language, in.Vocabulary)
 		})
 	}
-	err := s.cfg.SeatOf(c.Seat).SetSpeech(ctx, c.RankIn(name) >= policy.Moderator, func(now room.Speech) (room.Speech, error) {
+	admin := c.RankIn(name) >= policy.Moderator
+	err := s.cfg.SeatOf(c.Seat).SetSpeech(ctx, admin, func(now room.Speech) (room.Speech, error) {
 		return caller.ChangeSpeech(now, in.Language, in.Vocabulary)
 	})
 	if err != nil {
