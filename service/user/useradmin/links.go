@@ -46,6 +46,8 @@ type linkObject struct {
 	Link string `json:"link,omitempty"`
 	// For an invitation: whose rights it has now, how it was used, and whether it is suspended.
 	Grant *grants.Object `json:"grant,omitempty"`
+	// A higher rank has created it, so the caller cannot revoke it.
+	Locked bool `json:"locked,omitempty"`
 }
 
 func (s *Service) linksOnWire(c caller.Caller, links []accountdb.Link, invitations []grants.Grant) []linkObject {
@@ -62,6 +64,7 @@ func (s *Service) linksOnWire(c caller.Caller, links []accountdb.Link, invitatio
 			l.Issuer.User,
 			"",
 			nil,
+			s.mayRemove(c, l) != nil,
 		}
 		if at := slices.IndexFunc(invitations, func(g grants.Grant) bool { return g.ID == l.ID }); at >= 0 {
 			all[i].Grant = s.describe(invitations[at], l.Rooms)
@@ -227,6 +230,10 @@ func (s *Service) links(ctx context.Context, c caller.Caller, _ struct{}) (calle
 	}), nil
 }
 
+func (s *Service) mayRemove(c caller.Caller, l accountdb.Link) error {
+	return c.May(policy.ManageAccounts, caller.Target{DecidedBy: s.cfg.Accounts.RankOf(l.Issuer.User)})
+}
+
 type removeLinkParams struct {
 	// The link ID.
 	Link string `json:"link"`
@@ -241,8 +248,7 @@ func (s *Service) removeLink(ctx context.Context, c caller.Caller, in removeLink
 			return nil, err
 		}
 		if i := slices.IndexFunc(all, func(l accountdb.Link) bool { return l.ID == in.Link }); i >= 0 {
-			by := s.cfg.Accounts.RankOf(all[i].Issuer.User)
-			if err := c.May(policy.ManageAccounts, caller.Target{DecidedBy: by}); err != nil {
+			if err := s.mayRemove(c, all[i]); err != nil {
 				return nil, err
 			}
 		}

@@ -1117,6 +1117,8 @@ export interface Link {
   readonly link?: string;
   /** For an invitation: whose rights it has now, how it was used, and whether it is suspended. */
   readonly grant?: AccessGrant;
+  /** A higher rank has created it, so the caller cannot revoke it. */
+  readonly locked?: true;
 }
 
 export interface LinksResult {
