@@ -190,6 +190,12 @@ func (t *Table) IsRevoked(g Grant) bool {
 		g.from != "" && !t.isAdopted(g) && t.decisionAt(ref{g.Room, g.from}).RevokedAt != 0
 }
 
+// Adopter returns the user who has taken a grant over from its creator, if any.
+func (t *Table) Adopter(g Grant) (_ policy.Issuer, adopted bool) {
+	issuer := t.IssuerOf(g)
+	return issuer, issuer.User != g.Issuer.User
+}
+
 func (t *Table) isAdopted(g Grant) bool { return t.IssuerOf(g).User != g.Issuer.User }
 
 // Check returns a protocol error if a grant is revoked, or those behind it may not do an action in its room now.

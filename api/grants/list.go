@@ -9,7 +9,7 @@ import (
 	"hubbub/internal/storage"
 )
 
-// Source has the secrets of some kinds of grants.
+// Source has the secrets of some kinds of grants. When it erases a user, it must keep those that have a [Table.Adopter].
 type Source interface {
 	// Grants lists those of persistent rooms, and for "" those of the server.
 	Grants(ctx context.Context, rooms []string) ([]Grant, error)

@@ -1,6 +1,7 @@
 package broadcast
 
 import (
+	"cmp"
 	"context"
 
 	"hubbub/api/identity"
@@ -38,5 +39,15 @@ func (ks *keyStore) export(ctx context.Context, who identity.Identity, write fun
 }
 
 func (ks *keyStore) erase(ctx context.Context, user string) error {
-	return ks.stored.Commit(ctx, func(q storage.Querier) error { return keydb.RemoveIssuedBy(ctx, q, user) })
+	return ks.stored.Commit(ctx, func(q storage.Querier) error {
+		issued, err := keydb.IssuedBy(ctx, q, user)
+		for _, keys := range issued {
+			for _, k := range keys.All {
+				if adopter, adopted := ks.cfg.Grants.Adopter(grantOf(k, keys.Name)); adopted {
+					err = cmp.Or(err, keydb.SetIssuer(ctx, q, keys.Room, k.ID, adopter))
+				}
+			}
+		}
+		return cmp.Or(err, keydb.RemoveIssuedBy(ctx, q, user))
+	})
 }

@@ -23,6 +23,6 @@ func (s *Service) Module() module.Module {
 		Notifications: []wire.NotificationSpec{noticeCall.Spec()},
 		Drain:         module.Drain{Begin: s.Drain, Clients: s.Calls},
 		Close:         s.Close,
-		UserData:      []userdata.Provider{userData(s.cfg.Records)},
+		UserData:      []userdata.Provider{userData(s.cfg.Records, s.cfg.Grants)},
 	}
 }

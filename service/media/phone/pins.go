@@ -72,6 +72,12 @@ type storedPIN struct {
 
 func (p storedPIN) ticket() ticket { return ticket{p.destination, p.Issuer, policy.Broadcast, p.ID} }
 
+func (p storedPIN) record() records.Record {
+	r := records.Record{Kind: kindDialIn, Owner: pinOwner, Subject: roomPrefix + p.Room, Expires: p.expires}
+	r.Value = string(wire.Encode(p))
+	return r
+}
+
 // pinStore has the PINs of all rooms. Finding one needs no database.
 type pinStore struct {
 	cfg *Config
@@ -194,9 +200,7 @@ func (ps *pinStore) derive(key []byte, old storedPIN) string {
 
 // write stores a record. ps.mu is held.
 func (ps *pinStore) write(ctx context.Context, by netip.Prefix, p storedPIN) error {
-	r := records.Record{Kind: kindDialIn, Owner: pinOwner, Subject: roomPrefix + p.Room, Expires: p.expires}
-	r.Value = string(wire.Encode(p))
-	return ps.cfg.Records.Write(ctx, by, r)
+	return ps.cfg.Records.Write(ctx, by, p.record())
 }
 
 // disable revokes a room's PIN, even while the database is unavailable.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/netip"
 
+	"hubbub/api/grants"
 	"hubbub/api/identity"
 	"hubbub/api/records"
 	"hubbub/api/userdata"
@@ -15,7 +16,7 @@ type exportedPIN struct {
 }
 
 // userData exports and erases the PINs that a user has created. It also works while phone calls are off.
-func userData(store *records.Store) userdata.Provider {
+func userData(store *records.Store, table *grants.Table) userdata.Provider {
 	issuedBy := func(user string) (all []records.Record) {
 		for _, r := range store.Of(kindDialIn, pinOwner) {
 			if user != "" && decodePIN(r).Issuer.User == user {
@@ -35,7 +36,17 @@ func userData(store *records.Store) userdata.Provider {
 			return nil
 		},
 		Erase: func(ctx context.Context, user string) error {
-			return store.Write(ctx, netip.Prefix{}, records.Deleted(issuedBy(user)...)...)
+			var kept, ending []records.Record
+			for _, r := range issuedBy(user) {
+				p := decodePIN(r)
+				if adopter, adopted := table.Adopter(p.ticket().grant()); adopted {
+					p.Issuer = adopter
+					kept = append(kept, p.record())
+				} else {
+					ending = append(ending, r)
+				}
+			}
+			return store.Write(ctx, netip.Prefix{}, append(kept, records.Deleted(ending...)...)...)
 		},
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 
+	"hubbub/internal/policy"
 	"hubbub/internal/storage"
 	"hubbub/room"
 )
@@ -135,6 +136,19 @@ func Withdraw(ctx context.Context, q storage.Querier, secret string, onlySpeaker
 	}
 	if _, err := q.ExecContext(ctx, query, secret); err != nil {
 		return fmt.Errorf("withdraw broadcast key: %w", err)
+	}
+	return nil
+}
+
+// SetIssuer replaces the issuer of a key, if it exists.
+func SetIssuer(ctx context.Context, q storage.Querier, roomKey int64, id string, to policy.Issuer) error {
+	issuer, err := json.Marshal(to)
+	if err == nil {
+		_, err = q.ExecContext(ctx, `UPDATE broadcast_keys SET issuer_user = $1, issuer = $2
+			WHERE room = $3 AND id = $4`, to.User, string(issuer), roomKey, id)
+	}
+	if err != nil {
+		return fmt.Errorf("change the issuer of a broadcast key: %w", err)
 	}
 	return nil
 }
