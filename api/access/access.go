@@ -234,6 +234,7 @@ func (c *Checker) place(q *question, who caller.Viewer, seat caller.Seat, name s
 		q.unseated = err
 		return
 	}
+	q.actor.Unadmitted = q.standing.Persistent && q.standing.Role == policy.Outsider
 	if q.actor.Present = true; q.standing.Persistent && q.actor.Role == policy.Host {
 		q.actor.Visiting = RoleOf(own.Role)
 	} else {

@@ -13,6 +13,8 @@ type Actor struct {
 	// only what needs a speaker: they still manage the room.
 	Visiting Role
 	Paused   bool // a newcomer, while moderators have paused newcomers
+	// Unadmitted means that the room would not admit this participant again, as after it has become private.
+	Unadmitted bool
 }
 
 // RankInRoom returns the actor's rank in the target's room.

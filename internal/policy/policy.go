@@ -29,6 +29,8 @@ type Rule struct {
 	Present bool
 	// Voiced denies a participant who is a listener, whatever their rank, since the room does not forward their audio.
 	Voiced bool
+	// Admits means that the action gives the actor a way into the room, so the room must still admit them.
+	Admits bool
 	// Conceals denies that the room exists to those who may not enter it, and applies to persistent rooms only.
 	Conceals bool
 	// Setting names the setting that narrows the rule further, if any.
@@ -157,7 +159,7 @@ func (r Rule) decideInRoom(actor Actor, restrictions Restriction) Verdict {
 		return Allowed
 	case restrictions&RoomBan != 0:
 		return BannedFromRoom
-	case actor.Role == Outsider && !hosts:
+	case (actor.Role == Outsider || r.Admits && actor.Unadmitted) && !hosts:
 		return NotAdmitted
 	case r.Present && !actor.Present && !hosts:
 		return NotPresent

@@ -50,7 +50,7 @@ var roomRules = []Rule{
 	{Action: AddSounds, Verb: "add sounds", Kinds: Members, Role: Speaker, Setting: SoundsSetting, Despite: TextOnly},
 	{
 		Action: Invite, Verb: "invite to this room", Kinds: Users, Role: Listener, Present: true,
-		Setting: InvitingSetting, Despite: TextOnly,
+		Admits: true, Setting: InvitingSetting, Despite: TextOnly,
 	},
 	{Action: Moderate, Verb: "moderate this room", Kinds: Users, Role: Host, Despite: noVoice},
 	{
