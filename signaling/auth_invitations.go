@@ -62,15 +62,17 @@ func (ss *Sessions) endUninvited() (found bool) {
 		}
 		if !valid[who.Grants] {
 			ss.terminate(s, closeRevoked, room.Removed)
+		} else if !s.listed.Load() { // its room may have become persistent
+			s.listed.Store(ss.auth.invitations.UseInvitation(who.Grants, who.Expires, who))
 		}
 	}
 	return len(valid) > 0
 }
 
 // noteInvitation has a new session listed and checked from now on, if it is by invitation.
-func (ss *Sessions) noteInvitation(who identity.Identity) {
-	if who.IsInvited() {
-		ss.auth.invitations.UseInvitation(who.Grants, who.Expires, who)
+func (ss *Sessions) noteInvitation(s *session) {
+	if who := s.identity(); who.IsInvited() {
+		s.listed.Store(ss.auth.invitations.UseInvitation(who.Grants, who.Expires, who))
 		ss.RecheckInvitations()
 	}
 }

@@ -43,8 +43,8 @@ type Features struct {
 type Invitations interface {
 	// CheckInvitation returns a protocol error if one is revoked, or those behind it may not do an action now.
 	CheckInvitation(claims identity.Grants, action policy.Action) error
-	// UseInvitation notes who has opened one.
-	UseInvitation(claims identity.Grants, expires time.Time, by identity.Identity)
+	// UseInvitation notes who has opened one, unless its room is ephemeral.
+	UseInvitation(claims identity.Grants, expires time.Time, by identity.Identity) (listed bool)
 }
 
 // Greeter builds the response to connect.

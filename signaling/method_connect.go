@@ -113,7 +113,7 @@ func connect(ctx context.Context, c *request, in connectParams) (any, error) {
 		}
 	}
 	c.dispatcher.session = s
-	c.server.sessions.noteInvitation(who)
+	c.server.sessions.noteInvitation(s)
 	describe := func() objects.Session { return c.server.describe(s, signed, guestToken, found.removal) }
 	c.server.features.Greeter.Greet(ctx, c.caller(), s.client, describe, func(result any) {
 		c.Reply(result)
@@ -204,7 +204,7 @@ func renew(ctx context.Context, c *request, in renewParams) (any, error) {
 			return nil, wire.Forbidden("the token is another user's")
 		}
 		c.server.sessions.expireLater(s)
-		c.server.sessions.noteInvitation(s.identity())
+		c.server.sessions.noteInvitation(s)
 		if name != "" && !room.IsCall(name) && s.Grants.Role != before {
 			if err := s.seat.Renew(ctx, s.joinRequest(name)); err != nil {
 				return nil, err

@@ -33,6 +33,7 @@ type session struct {
 	batched bool            // batch participant changes in large rooms
 	voice   *exclusiveVoice // nil unless the client has opted in
 	banned  atomic.Bool     // from its room
+	listed  atomic.Bool     // as a user of its invitation
 
 	// These two are set while the session awaits a resume. The registry's lock guards them.
 	waits   *list.Element // in registry.broken

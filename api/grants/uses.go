@@ -54,9 +54,13 @@ func (t *Table) Use(g Grant, by identity.Identity) {
 	}
 }
 
-// UseInvitation is Use for a user who has opened an invitation.
-func (t *Table) UseInvitation(claims identity.Grants, expires time.Time, by identity.Identity) {
-	t.Use(OfInvitation(claims, expires), by)
+// UseInvitation is Use for a user who has opened an invitation. It returns false if the room is ephemeral, and so has
+// no list.
+func (t *Table) UseInvitation(claims identity.Grants, expires time.Time, by identity.Identity) (listed bool) {
+	if _, listed = t.cfg.Rooms().Title(claims.Room); listed {
+		t.Use(OfInvitation(claims, expires), by)
+	}
+	return listed
 }
 
 // AwaitUses waits briefly until this node has stored a room's uses.

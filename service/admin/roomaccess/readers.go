@@ -237,6 +237,8 @@ func (s *Service) localBearers(name string) (all []readerObject) {
 		switch who := c.Identify(); {
 		case who.Device != "" || len(all) == maxBearers ||
 			s.cfg.Access.Check(caller.Viewer{Identity: who, Network: c.Network}, nil, policy.Enter, caller.Target{Room: name}) != nil:
+		case who.Guest && who.Grants.Room != name && c.Seat.Room() == name:
+			// A moved guest depends on none of this room's grants, and is listed as present.
 		case who.Guest:
 			all = append(all, readerObject{User: who.User, Reason: byLink, Grant: who.Grants.ID})
 		default:

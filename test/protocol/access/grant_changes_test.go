@@ -5,6 +5,10 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"hubbub/signaling/client"
+	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/scenario"
 )
 
 func TestAdoptedGrantsOutlastTheirCreatorsAccount(t *testing.T) {
@@ -51,5 +55,42 @@ func TestOutsiderInARoomThatBecomesPrivateGetsNoWayBackIn(t *testing.T) {
 			member.must(method, object{"room": tea})
 			require.False(t, outsider.call(method, object{"room": tea}).ok(), method)
 		}
+	})
+}
+
+func TestInvitationIsListedOnceItsRoomIsPersistent(t *testing.T) {
+	inprocess.Test(t, scenario.TokensOnly, func(t *testing.T, s *inprocess.Server) {
+		boss, garden := newOwner(t, s), object{"room": "garden"}
+		boss.must("join", garden)
+		gus := newUser(t, boss.at, "Gus", boss.must("invite", garden).field("token"))
+		gus.must("join", garden)
+		boss.must("make_room", object{"name": "garden"})
+		time.Sleep(spread)
+		listed := decode[struct{ Grants []grant }](t, boss.must("room_access", garden)).Grants
+		require.Len(t, listed, 1)
+
+		boss.must("revoke_grants", object{"room": "garden", "grants": []string{listed[0].ID}})
+		gus.session.WantClosed(client.CloseRemoved)
+	})
+}
+
+// The app asks who stays in a room that becomes private, except for guests whose invitation decides that.
+func TestMovedGuestIsListedAsPresent(t *testing.T) {
+	inprocess.Test(t, scenario.TokensOnly, func(t *testing.T, s *inprocess.Server) {
+		boss, garden := newOwner(t, s), object{"room": "garden"}
+		boss.must("make_room", object{"name": tea})
+		boss.must("make_room", object{"name": "garden"})
+		session, err := boss.at.Dial(t.Context(), t, client.Options{})
+		require.NoError(t, err)
+		hello, err := session.Connect(t.Context(),
+			client.ConnectParams{Token: boss.must("invite", garden).field("token"), Name: "Gus", Moves: true})
+		require.NoError(t, err)
+		gus := &user{t: t, at: boss.at, session: session, id: hello.User.ID}
+		gus.must("join", garden)
+		boss.must("move", object{"from": "garden", "room": tea})
+		gus.must("leave", nil)
+		gus.must("join", object{"room": tea})
+		time.Sleep(spread)
+		require.Equal(t, "present", boss.accessPage().reader(gus).Reason)
 	})
 }
