@@ -117,6 +117,46 @@ describe("a room", () => {
     ]);
   });
 
+  it("is shared by its components, and left with the last", async () => {
+    const [first, second] = [probe(() => Hubbub.useRoom("lounge")), probe(() => Hubbub.useRoom("lounge"))];
+    await show(first);
+    await perform(first.current.join);
+    await show(second);
+    expect([second.current.room?.name, count("leave")]).toEqual(["lounge", 0]);
+    await show();
+    expect([microphone.readyState, count("leave")]).toEqual(["ended", 1]);
+  });
+
+  it("is left unencrypted when a key arrives, and joined with that", async () => {
+    const Lounge = ({ options }: { options: { key?: string } }) => {
+      const { join } = Hubbub.useRoom("lounge", options);
+      return void useEffect(() => void join(), [join]);
+    };
+    const client = probe(Hubbub.useClient);
+    await show(client, { element: createElement(Lounge, { options: {} }) });
+    const join = vi.spyOn(client.current, "join").mockReturnValue(new Promise(() => {}));
+    await show(client, { element: createElement(Lounge, { options: { key: "late" } }) });
+    expect([microphone.readyState, count("leave")]).toEqual(["ended", 1]);
+    expect(join.mock.calls).toMatchObject([["lounge", { key: "late" }]]);
+  });
+
+  it("works with the functions from before its join, and forgets their errors", async () => {
+    const [room, camera, chat] = [
+      probe(() => Hubbub.useRoom("lounge")),
+      probe(Hubbub.useCamera),
+      probe(Hubbub.useChat),
+    ];
+    await show(room, camera, chat);
+    const [{ setEnabled }, { send }] = [camera.current, chat.current];
+    await perform(() => setEnabled(true));
+    expect(camera.current.error?.message).toBe("not in a room");
+    await perform(room.current.join);
+    expect(camera.current.error).toBeUndefined();
+    const acquire = vi.spyOn(room.current.room!, "acquireCamera").mockResolvedValue();
+    await perform(() => Promise.all([setEnabled(true), send("Hello")]));
+    expect([acquire.mock.calls.length, count("chat")]).toEqual([1, 1]);
+  });
+
   it("is not joined if its component unmounts during the permission prompt", async () => {
     const getUserMedia = browser.devices.getUserMedia.bind(browser.devices);
     browser.devices.getUserMedia = (wanted) => sleep(2_000).then(() => getUserMedia(wanted));
@@ -342,6 +382,24 @@ describe("a call", () => {
     server.mute = true;
     await perform(calls.current.hangup);
     expect([calls.current.active, microphone.readyState]).toEqual([undefined, "ended"]);
+  });
+
+  it("is joined when `answer` resolves", async () => {
+    let joins = 0;
+    await perform(() => calls.current.answer(ringing).then(() => (joins = count("join"))));
+    expect(joins).toBe(1);
+  });
+
+  it("that we hang up before the server has responded is never joined", async () => {
+    server.answers["call"] = () => ({
+      result: { call: { ...accepted, id: "c2", from: ringing.to, to: ringing.from } },
+    });
+    await perform(() => {
+      void calls.current.call("u-bob");
+      calls.current.hangup();
+    });
+    expect([calls.current.active, browser.devices.requested]).toEqual([undefined, []]);
+    expect(server.connection.last("hangup")?.params).toEqual({ call: "c2" });
   });
 
   it("that we place is joined only once it is accepted", async () => {

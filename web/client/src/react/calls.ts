@@ -12,16 +12,12 @@ export function useCalls() {
   const store = useStore();
   const state = useValue(store.ownCall);
   const [error, run] = useAction();
-  useEffect(() => store.ownCall.show(), [store]);
+  useEffect(() => store.ownCall.holders.hold(), [store]);
   const actions = useMemo(
     () => ({
       call: (user: string, media?: CallMedia, options?: SeatOptions) =>
-        run(async () => store.ownCall.adopt(await store.call(user, media), options)),
-      answer: (call: Call, options?: SeatOptions) =>
-        run(() => {
-          store.ownCall.adopt(call, options); // first, because an answer may succeed although its response is lost
-          return store.answer(call.id, true);
-        }),
+        run(() => store.ownCall.place(user, media, options)),
+      answer: (call: Call, options?: SeatOptions) => run(() => store.ownCall.answer(call, options)),
       decline: (call: Call) => run(() => store.answer(call.id, false)),
       hangup: () => void store.ownCall.end(),
     }),

@@ -2,12 +2,12 @@ import { useCallback, useEffect } from "react";
 import type { VideoStatus } from "../media/room-options.js";
 import type { Room } from "../room.js";
 import { useStore } from "./provider.js";
-import { joined, useCurrentRoom, useRoomValue } from "./room.js";
+import { joined, useRoomValue } from "./room.js";
 import { useAction, useValue } from "./state.js";
 
 /** The returned functions resolve to whether they succeeded, and otherwise set `error`. `set` must be stable. */
 function useSwitch(enabled: boolean, set: (on: boolean) => unknown) {
-  const [error, run] = useAction();
+  const [error, run] = useAction(useStore().currentRoom);
   const setEnabled = useCallback((on: boolean) => run(() => set(on)), [set, run]);
   const toggle = useCallback(() => setEnabled(!enabled), [setEnabled, enabled]);
   return { enabled, setEnabled, toggle, error };
@@ -15,8 +15,8 @@ function useSwitch(enabled: boolean, set: (on: boolean) => unknown) {
 
 /** `isOn` and `set` must depend only on their arguments. */
 function useDevice(isOn: (room: Room) => boolean, set: (room: Room, on: boolean) => Promise<void>) {
-  const room = useCurrentRoom();
-  const setHere = useCallback((on: boolean) => set(joined(room), on), [room]);
+  const { currentRoom } = useStore();
+  const setHere = useCallback((on: boolean) => set(joined(currentRoom.get()), on), [currentRoom]);
   return useSwitch(useRoomValue(["publishing"], isOn) ?? false, setHere);
 }
 

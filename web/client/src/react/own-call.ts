@@ -1,8 +1,8 @@
 import type { Client } from "../client.js";
 import { HubbubError } from "../core/errors.js";
-import type { Call } from "../core/protocol.js";
+import type { Call, CallMedia } from "../core/protocol.js";
 import { Seat, type SeatOptions } from "./seat.js";
-import { State, type Failure } from "./state.js";
+import { Holders, State, type Failure } from "./state.js";
 
 export interface CallsState {
   /** The calls that ring for the user, oldest first. */
@@ -20,7 +20,8 @@ export interface CallsState {
 /** Joins the call that was placed or answered in this tab, and no other. */
 export class OwnCall extends State<CallsState> {
   #own: { readonly id: string; readonly seat: Seat } | undefined;
-  #components = 0;
+  #ends = 0;
+  readonly holders = new Holders(() => this.end());
 
   constructor(readonly client: Client) {
     super({ incoming: [] });
@@ -30,14 +31,23 @@ export class OwnCall extends State<CallsState> {
     });
   }
 
-  /** An effect. The hangup waits for a microtask, so that one component can replace another in the same commit. */
-  show(): () => void {
-    this.#components++;
-    return () => queueMicrotask(() => --this.#components === 0 && this.end());
+  /** An `end` before the server's response also ends this call. */
+  async place(user: string, media?: CallMedia, options?: SeatOptions): Promise<void> {
+    const ends = this.#ends;
+    const call = await this.client.call(user, media);
+    if (ends === this.#ends) this.#adopt(call, options);
+    else await this.client.hangup(call.id);
+  }
+
+  /** Resolves once the user has left their room for the call, so that a camera which starts next is not seen there. */
+  async answer(call: Call, options?: SeatOptions): Promise<void> {
+    this.#adopt(call, options); // first, because an answer may succeed although its response is lost
+    await this.client.answer(call.id, true);
+    await this.#own?.seat.joined;
   }
 
   /** Makes it this tab's call instead of any earlier one, to be joined once it is accepted. */
-  adopt({ id, room, media }: Call, options?: SeatOptions): void {
+  #adopt({ id, room, media }: Call, options?: SeatOptions): void {
     if (id !== this.#own?.id) this.end();
     else if (!this.#own.seat.isClosed) return;
     const seat = new Seat(this.client, room, { ...(media === "video" && { video: 2 }), ...options });
@@ -50,11 +60,12 @@ export class OwnCall extends State<CallsState> {
       this.#update({ error });
     });
     this.#update({ ended: undefined, error: undefined });
-    if (this.#components === 0) this.end();
+    if (this.holders.count === 0) this.end();
   }
 
   /** Releases the microphone immediately, and hangs up. Returns whether there was a call. */
   end(): boolean {
+    this.#ends++;
     if (!this.#own || this.#own.seat.isClosed) return false;
     this.#own.seat.close();
     this.client.hangup(this.#own.id).catch(() => undefined); // the server ends it after the grace period

@@ -1,24 +1,26 @@
-import { useCallback, useEffect, useMemo, useSyncExternalStore } from "react";
+import { useCallback, useEffect, useInsertionEffect, useMemo, useSyncExternalStore } from "react";
 import { HubbubError } from "../core/errors.js";
 import type { Participant } from "../core/protocol.js";
 import type { RoomEvents } from "../media/room-options.js";
 import type { Room } from "../room.js";
 import { useStore } from "./provider.js";
-import { Seat, type SeatOptions } from "./seat.js";
+import type { SeatOptions } from "./seat.js";
 import { useAction, useValue } from "./state.js";
 
 const NONE: readonly never[] = [];
 
-/** Joins and leaves a room. The user leaves it when this component unmounts, or `name` changes. */
+/** Joins and leaves a room. The user leaves it when no mounted component has this hook with its `name`. */
 export function useRoom(name: string, options: SeatOptions = {}) {
-  const store = useStore();
-  const seat = useMemo(() => new Seat(store, name, options), [store, name]);
-  useEffect(() => void (seat.options = options));
+  const seat = useStore().seatIn(name);
+  const latest = useMemo(() => ({ options }), [seat]);
+  useInsertionEffect(() => void (latest.options = options)); // before any effect that joins
   useEffect(() => {
     seat.isClosed = false;
-    return () => seat.close();
+    return seat.holders.hold();
   }, [seat]);
-  return { ...useValue(seat), join: seat.join, leave: seat.leave };
+  // An effect that joins runs again for a new key.
+  const join = useCallback(() => seat.join(latest.options), [seat, latest, options.key]);
+  return { ...useValue(seat), join, leave: seat.leave };
 }
 
 /** The room or call that the user is in. The hooks for participants, devices and chat refer to it. */
@@ -73,7 +75,12 @@ export function useSpeakingParticipants(): readonly Participant[] {
 export function useChat() {
   const room = useCurrentRoom();
   const messages = useRoomValue(["messages"], (room) => room.messages) ?? NONE;
-  const [error, run] = useAction();
-  const send = useCallback((text: string) => run(() => joined(room).chat(text)), [room, run]);
+  const { currentRoom } = useStore();
+  const [error, run] = useAction(currentRoom);
+  // A `send` from before a join works after it, but one room's text never goes to the next.
+  const send = useCallback(
+    (text: string) => run(() => joined(room ?? currentRoom.get()).chat(text)),
+    [room, currentRoom, run],
+  );
   return { messages, send, error };
 }

@@ -4,7 +4,7 @@ import { HubbubError } from "../core/errors.js";
 import { joinRoom } from "../element/visit.js";
 import type { JoinOptions } from "../media/room-options.js";
 import type { Room } from "../room.js";
-import { State, type Failure } from "./state.js";
+import { Holders, State, type Failure } from "./state.js";
 
 /** Without `microphone`, it is opened if the user may speak and has one. */
 export type SeatOptions = Omit<JoinOptions, "signal">;
@@ -17,27 +17,41 @@ export interface SeatState {
   readonly error?: Failure | undefined;
 }
 
-/** The membership of one room, on behalf of a component or a call. */
+/** The membership of one room, on behalf of components or a call. */
 export class Seat extends State<SeatState> {
   /** While set, `join` does nothing. */
   isClosed = false;
+  readonly holders = new Holders(() => {
+    this.close();
+    this.set(this.initial);
+  });
+  /** Resolves when the latest `join` has succeeded or failed. */
+  joined = Promise.resolve();
+  #key: SeatOptions["key"];
   #visit: AbortController | undefined;
 
   constructor(
     readonly client: Client,
     readonly name: string,
-    public options: SeatOptions,
+    readonly options: SeatOptions = {},
   ) {
     super({ joining: false });
   }
 
   /** Leaves any other room or call first. A failure sets `error`. */
-  readonly join = async (): Promise<void> => {
-    if (this.#visit) return;
+  join(options = this.options): Promise<void> {
+    // A visit without this key is not the encrypted room that is asked for.
+    if (options.key && options.key !== this.#key && options.key !== this.get().room?.key) this.leave();
+    if (this.#visit) return this.joined;
+    this.#key = options.key;
+    return (this.joined = this.#enter(options));
+  }
+
+  async #enter(options: SeatOptions): Promise<void> {
     const over = (this.#visit = new AbortController());
     await Promise.resolve(); // in StrictMode, a child's effect runs before the one that reopens the seat
     if (this.isClosed || over.signal.aborted) return this.#end(over);
-    const { client, name, options } = this;
+    const { client, name } = this;
     let error: Failure | undefined;
     this.set({ joining: true });
     try {
@@ -52,7 +66,7 @@ export class Seat extends State<SeatState> {
     } catch (cause) {
       this.#end(over, cause as Failure);
     }
-  };
+  }
 
   /** Also cancels a `join`. */
   readonly leave = (): void => this.#end(this.#visit);

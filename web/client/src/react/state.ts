@@ -1,4 +1,4 @@
-import { useCallback, useState, useSyncExternalStore } from "react";
+import { useCallback, useEffect, useState, useSyncExternalStore } from "react";
 import { Emitter } from "../core/emitter.js";
 
 /** A `HubbubError`, or a device's error such as `MicrophoneError`. */
@@ -28,9 +28,28 @@ export function useValue<T>(state: State<T>): T {
   return useSyncExternalStore(state.subscribe, state.get, () => state.initial);
 }
 
-/** Returns the last action's error, and a function that runs one and resolves to whether it succeeded. */
-export function useAction(): [Failure | undefined, (action: () => unknown) => Promise<boolean>] {
+/** Counts the components that use something, and calls `release` after the last. */
+export class Holders {
+  count = 0;
+
+  constructor(readonly release: () => void) {}
+
+  /** An effect. The release waits for a microtask, so that one component can replace another in the same commit. */
+  hold(): () => void {
+    this.count++;
+    return () => queueMicrotask(() => --this.count === 0 && this.release());
+  }
+}
+
+/**
+ * Returns the last action's error, and a function that runs one and resolves to whether it succeeded. A change of `scope`
+ * clears the error.
+ */
+export function useAction(
+  scope?: Pick<State<unknown>, "subscribe">,
+): [Failure | undefined, (action: () => unknown) => Promise<boolean>] {
   const [error, setError] = useState<Failure>();
+  useEffect(() => scope?.subscribe(() => setError(undefined)), [scope]);
   const run = useCallback(async (action: () => unknown) => {
     setError(undefined);
     try {

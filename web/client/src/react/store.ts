@@ -8,6 +8,7 @@ import type { JoinOptions } from "../media/room-options.js";
 import type { ReceivedWhisper } from "../messaging/whispers.js";
 import type { Room } from "../room.js";
 import { OwnCall } from "./own-call.js";
+import { Seat } from "./seat.js";
 import { State } from "./state.js";
 
 /** Milliseconds before another `connect`, and up to as many again of jitter. */
@@ -27,6 +28,7 @@ export class Store extends Client {
   readonly currentRoom = new State<Room | undefined>(undefined);
   readonly whisperLog = new State<readonly ReceivedWhisper[]>([]);
   readonly ownCall = new OwnCall(this);
+  readonly #seats = new Map<string, Seat>();
   #token: ClientOptions["token"];
   #started = false;
   #timer: ReturnType<typeof setTimeout> | undefined;
@@ -84,6 +86,13 @@ export class Store extends Client {
     room.on("participants", () => stopListenerMedia(room));
     this.currentRoom.set(room);
     return room;
+  }
+
+  /** The seat that all components share for a room. */
+  seatIn(name: string): Seat {
+    const seat = this.#seats.get(name) ?? new Seat(this, name);
+    this.#seats.set(name, seat);
+    return seat;
   }
 
   /** Negotiates the current room's video once, however many components show it. */
