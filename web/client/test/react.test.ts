@@ -200,6 +200,22 @@ describe("a room", () => {
     expect(device.current.enabled).toBe(false);
   });
 
+  it("stops the camera in a timeout, and forgets its refusals afterwards", async () => {
+    const [room, camera] = [probe(() => Hubbub.useRoom("lounge")), probe(Hubbub.useCamera)];
+    await show(room, camera);
+    await perform(room.current.join);
+    vi.spyOn(room.current.room!, "camera", "get").mockReturnValue({} as MediaStreamTrack);
+    vi.spyOn(room.current.room!, "acquireCamera").mockRejectedValue(new Error("timed out"));
+    const setCamera = vi.spyOn(room.current.room!, "setCamera").mockResolvedValue();
+    const participant = { ...server.self, serverMuted: true, timedOut: true };
+    await notify("participant_updated", { version: 2, participant });
+    expect(setCamera).toHaveBeenCalledWith(null);
+    await perform(() => camera.current.setEnabled(true));
+    expect(camera.current.error?.message).toBe("timed out");
+    await notify("participant_updated", { version: 3, participant: server.self });
+    expect(camera.current.error).toBeUndefined();
+  });
+
   it("mutes a user who joins as a listener", async () => {
     const [room, device] = [probe(() => Hubbub.useRoom("lounge")), probe(Hubbub.useMicrophone)];
     server.self = { ...server.self, role: "listener" };
@@ -382,6 +398,24 @@ describe("a call", () => {
     server.mute = true;
     await perform(calls.current.hangup);
     expect([calls.current.active, microphone.readyState]).toEqual([undefined, "ended"]);
+  });
+
+  it("that the page has taken over can be hung up", async () => {
+    const client = probe(Hubbub.useClient);
+    await show(room, calls, client);
+    await notify("call", { call: { ...accepted, elsewhere: true } });
+    server.room = { ...server.room, name: accepted.room };
+    await perform(() => client.current.join(accepted.room, { takeOver: true, microphone: true }));
+    await perform(calls.current.hangup);
+    expect([microphone.readyState, count("hangup")]).toEqual(["ended", 1]);
+  });
+
+  it("forgets an error when it ends", async () => {
+    await answer();
+    server.answers["answer"] = () => ({ error: { code: 409, message: "already accepted" } });
+    await perform(() => calls.current.answer(ringing));
+    await perform(calls.current.hangup);
+    expect(calls.current.error).toBeUndefined();
   });
 
   it("is joined when `answer` resolves", async () => {

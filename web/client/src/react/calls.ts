@@ -11,7 +11,7 @@ import { useAction, useValue } from "./state.js";
 export function useCalls() {
   const store = useStore();
   const state = useValue(store.ownCall);
-  const [error, run] = useAction();
+  const [error, run] = useAction(store.ownCall);
   useEffect(() => store.ownCall.holders.hold(), [store]);
   const actions = useMemo(
     () => ({
@@ -19,7 +19,7 @@ export function useCalls() {
         run(() => store.ownCall.place(user, media, options)),
       answer: (call: Call, options?: SeatOptions) => run(() => store.ownCall.answer(call, options)),
       decline: (call: Call) => run(() => store.answer(call.id, false)),
-      hangup: () => void store.ownCall.end(),
+      hangup: () => store.ownCall.hangUp(),
     }),
     [store, run],
   );

@@ -7,7 +7,8 @@ import { useAction, useValue } from "./state.js";
 
 /** The returned functions resolve to whether they succeeded, and otherwise set `error`. `set` must be stable. */
 function useSwitch(enabled: boolean, set: (on: boolean) => unknown) {
-  const [error, run] = useAction(useStore().currentRoom);
+  const rights = useRoomValue(["participants"], ({ self }) => `${self.role} ${self.serverMuted}`);
+  const [error, run] = useAction(useStore().currentRoom, rights);
   const setEnabled = useCallback((on: boolean) => run(() => set(on)), [set, run]);
   const toggle = useCallback(() => setEnabled(!enabled), [setEnabled, enabled]);
   return { enabled, setEnabled, toggle, error };

@@ -63,6 +63,13 @@ export class OwnCall extends State<CallsState> {
     if (this.holders.count === 0) this.end();
   }
 
+  /** Like `end`, but also for a call that the page has joined through the client, as with `takeOver`. */
+  hangUp(): void {
+    const { calls, room } = this.client;
+    const call = calls.find((call) => call.room === room?.name);
+    if (!this.end() && call) void Promise.allSettled([this.client.hangup(call.id), room?.leave()]);
+  }
+
   /** Releases the microphone immediately, and hangs up. Returns whether there was a call. */
   end(): boolean {
     this.#ends++;

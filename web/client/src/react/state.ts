@@ -43,13 +43,15 @@ export class Holders {
 
 /**
  * Returns the last action's error, and a function that runs one and resolves to whether it succeeded. A change of `scope`
- * clears the error.
+ * or `rights` clears the error.
  */
 export function useAction(
   scope?: Pick<State<unknown>, "subscribe">,
+  rights?: string,
 ): [Failure | undefined, (action: () => unknown) => Promise<boolean>] {
   const [error, setError] = useState<Failure>();
   useEffect(() => scope?.subscribe(() => setError(undefined)), [scope]);
+  useEffect(() => (rights ? () => setError(undefined) : undefined), [rights]);
   const run = useCallback(async (action: () => unknown) => {
     setError(undefined);
     try {

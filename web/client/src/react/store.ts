@@ -80,10 +80,10 @@ export class Store extends Client {
     const room = await super.join(name, { ...options, ...(this.muted.get() && { muted: true }) });
     if (room !== this.room || room === this.currentRoom.get()) return room;
     if (this.muted.get() && !room.muted) room.setMuted(true).catch(() => undefined); // muted during the join
-    stopListenerMedia(room);
+    stopRefusedMedia(room);
     room.on("muted", (muted) => room.hasLeft || this.muted.set(muted));
     room.on("left", () => this.currentRoom.set(undefined));
-    room.on("participants", () => stopListenerMedia(room));
+    room.on("participants", () => stopRefusedMedia(room));
     this.currentRoom.set(room);
     return room;
   }
@@ -125,9 +125,9 @@ export class Store extends Client {
   }
 }
 
-/** A host who later promotes a listener must not turn on their microphone, camera or screen. */
-function stopListenerMedia(room: Room): void {
-  if (room.self.role !== "listener" || room.hasLeft) return;
+/** A listener's promotion or the end of a timeout must not turn on the microphone, camera or screen. */
+function stopRefusedMedia(room: Room): void {
+  if ((room.self.role !== "listener" && !room.self.timedOut) || room.hasLeft) return;
   const { muted, camera, screen } = room;
   void Promise.allSettled([muted || room.setMuted(true), camera && room.setCamera(null), screen && room.stopScreen()]);
 }
