@@ -107,7 +107,7 @@ func newAccounts(
 	})
 	b.add(signIn.Module(), keys.Module(), provider.Module(), profile.Module())
 	b.add(core.service.Module(), data.Module(), info.Module(), core.router.Module())
-	admin, tokenUsers := addUserAdministration(b, core, users, data, signal)
+	admin, tokenUsers := addUserAdministration(b, core, signIn, users, data, signal)
 	b.sources.bans.set(tokenUsers)
 	users.access.Changed()
 	addRetention(b, core, chat)
@@ -269,7 +269,8 @@ func newSSO(
 
 // addUserAdministration adds the services that manage accounts, token users and bots.
 func addUserAdministration(
-	b *base, core accountCore, users userArea, data *personaldata.Service, signal *signaling.Server,
+	b *base, core accountCore, signIn *signin.Service, users userArea, data *personaldata.Service,
+	signal *signaling.Server,
 ) (*useradmin.Service, *tokenusers.Service) {
 	admin := useradmin.New(useradmin.Config{
 		DB:           b.cfg.Storage,
@@ -277,6 +278,7 @@ func addUserAdministration(
 		Accounts:     core.service,
 		Address:      b.cfg.Address,
 		Origins:      signal.Origins,
+		IsSuspended:  signIn.IsSuspended,
 		Updated:      core.report.Updated,
 		BanAddresses: b.sources.addressBans.Set,
 		Log:          b.log,

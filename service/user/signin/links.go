@@ -16,8 +16,7 @@ import (
 	"hubbub/service/user/accounts/accounthttp"
 )
 
-// findLink returns a valid link whose creator could create it again. It leaves out the rooms that have shut its creator
-// out as a moderator, or any host could end a public invite.
+// findLink returns a valid link whose creator could create it again.
 func (s *Service) findLink(ctx context.Context, secret string) (accountdb.Link, error) {
 	l, err := s.store.Link(ctx, secret, time.Now())
 	if l.Issuer = s.cfg.Grants.IssuerOf(grantOf(l, "")); err != nil || l.Issuer.User == "" {
@@ -26,8 +25,24 @@ func (s *Service) findLink(ctx context.Context, secret string) (accountdb.Link, 
 	if err := s.cfg.Accounts.Refresh(ctx, l.Issuer.User); err != nil {
 		return l, err
 	}
-	err = s.cfg.Grants.Check(grantOf(l, ""), l.Kind.Action())
-	l.Rooms = slices.DeleteFunc(l.Rooms, func(name string) bool {
+	if l, err = s.checkIssuer(l); err != nil {
+		return l, err
+	}
+	return l, s.checkCreatorUnlocked(ctx, l)
+}
+
+// IsSuspended reports whether a link admits nobody because of its issuer's rights. It does not block.
+func (s *Service) IsSuspended(l accountdb.Link) bool {
+	l.Issuer = s.cfg.Grants.IssuerOf(grantOf(l, ""))
+	_, err := s.checkIssuer(l)
+	return l.Issuer.User != "" && err != nil
+}
+
+// checkIssuer leaves out the rooms that have shut a link's issuer out as a moderator, or any host could end a public
+// invite.
+func (s *Service) checkIssuer(l accountdb.Link) (accountdb.Link, error) {
+	err := s.cfg.Grants.Check(grantOf(l, ""), l.Kind.Action())
+	l.Rooms = slices.DeleteFunc(slices.Clone(l.Rooms), func(name string) bool {
 		return s.cfg.ExcludesModerators(name) && s.cfg.Grants.Check(grantOf(l, name), policy.AssignRoles) != nil
 	})
 	for _, name := range l.Rooms {
@@ -39,7 +54,7 @@ func (s *Service) findLink(ctx context.Context, secret string) (accountdb.Link, 
 	if err != nil {
 		return l, wire.NotFound("this link is not valid: its creator's rights or password have changed")
 	}
-	return l, s.checkCreatorUnlocked(ctx, l)
+	return l, nil
 }
 
 func grantOf(l accountdb.Link, room string) grants.Grant {

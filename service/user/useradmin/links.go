@@ -67,22 +67,14 @@ func (s *Service) linksOnWire(c caller.Caller, links []accountdb.Link, invitatio
 			s.mayRemove(c, l) != nil,
 		}
 		if at := slices.IndexFunc(invitations, func(g grants.Grant) bool { return g.ID == l.ID }); at >= 0 {
-			all[i].Grant = s.describe(invitations[at], l.Rooms)
+			all[i].Grant = &s.cfg.Grants.Describe(invitations[at : at+1])[0]
+			all[i].Grant.Suspended = s.cfg.IsSuspended(l)
 		}
 		if l.Secret != "" && l.Issuer.User == c.User.ID {
 			all[i].Link = s.address(c.Origin) + joinPath + l.Secret
 		}
 	}
 	return all
-}
-
-// describe reports an invitation as suspended also if its issuer has lost one of its rooms, since it then admits nobody.
-func (s *Service) describe(g grants.Grant, rooms []string) *grants.Object {
-	object := s.cfg.Grants.Describe([]grants.Grant{g})[0]
-	for _, g.Room = range rooms {
-		object.Suspended = object.Suspended || !s.cfg.Grants.Works(g)
-	}
-	return &object
 }
 
 // linkParams are a NewLink of the protocol: the link to create.

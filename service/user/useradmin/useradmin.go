@@ -37,6 +37,8 @@ type Config struct {
 	DB       *storage.DB
 	Accounts Accounts
 	Grants   *grants.Table
+	// IsSuspended reports whether a link admits nobody. It must not block.
+	IsSuspended func(accountdb.Link) bool
 	// Address is the web app's public URL, with a trailing slash.
 	Address string
 	// Origins returns the allowed CORS origins; "*" allows all.

@@ -94,3 +94,23 @@ func TestMovedGuestIsListedAsPresent(t *testing.T) {
 		require.Equal(t, "present", boss.accessPage().reader(gus).Reason)
 	})
 }
+
+func TestServerInviteIsListedAsSuspendedOnlyIfItAdmitsNobody(t *testing.T) {
+	testDen(t, func(t *testing.T, d *den) {
+		mod := newAccount(t, d.at, "mod", "")
+		d.boss.must("change_person", object{"user": mod.id, "role": "moderator"})
+		made := mod.must("make_link", object{"kind": "invite", "rooms": []string{tea}, "uses": 9})
+		wantSuspended := func(login string, want bool) {
+			_, err := d.at.HTTPClient("").SignUp(t.Context(),
+				client.NewAccount{Login: login, Password: password, Name: login, Link: made.field("secret")})
+			links := decode[struct{ Links []struct{ Grant grant } }](t, d.boss.must("links", nil)).Links
+			require.Equal(t, []bool{want, want}, []bool{err != nil, links[0].Grant.Suspended})
+		}
+		d.host.must("change_room", object{"room": tea, "excludeModerators": true})
+		wantSuspended("eve", false)
+		d.boss.must("remove_room", object{"room": tea})
+		time.Sleep(spread)
+		d.boss.must("make_room", object{"name": tea})
+		wantSuspended("fay", true)
+	})
+}
