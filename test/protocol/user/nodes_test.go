@@ -178,10 +178,10 @@ func TestModerationIsOrderedAcrossNodes(t *testing.T) {
 				return e.Participant.User == user && e.Participant.Role == role
 			})
 		}
-		ada.MustModerate(client.Order{Participant: guest.ID(), Action: "role", Role: "listener"})
-		sees(ben, "listener")
-		require.NoError(t, ben.SetRoomRole(t.Context(), "tea", user, "speaker"))
-		sees(ada, "speaker")
+		ben.MustModerate(client.Order{Participant: guest.ID(), Action: "role", Role: "listener"})
+		sees(ada, "listener")
+		require.NoError(t, ada.SetRoomRole(t.Context(), "tea", user, "speaker"))
+		sees(ben, "speaker")
 		want = append(want, user+" listener", user+" speaker")
 	}
 	var acts []string

@@ -18,13 +18,15 @@ import (
 	"hubbub/test/helpers/wait"
 )
 
-// ownedOnEachDatabase runs a test in real time on SQLite and on PostgreSQL.
+// ownedOnEachDatabase runs a test on SQLite in virtual time, where no purge runs out of time, and on PostgreSQL.
 func ownedOnEachDatabase(t *testing.T, test func(t *testing.T, s *accountServer, owner *person)) {
 	t.Helper()
 	t.Parallel()
 	t.Run("sqlite", func(t *testing.T) {
-		s := serve(t, unlimited)
-		test(t, s, s.ada())
+		inprocess.Test(t, unlimited, func(t *testing.T, node *inprocess.Server) {
+			s := own(t, node)
+			test(t, s, s.ada())
+		})
 	})
 	t.Run("postgres", func(t *testing.T) {
 		db := database.Open(t, storage.Location{Postgres: database.PostgresURL(t)})
