@@ -65,3 +65,36 @@ test("a guest on a phone learns whom their link admits, and Back closes the chat
   await expect(gus.get("chat")).toHaveCount(0);
   await gus.expectConnected();
 });
+
+test.describe("on a server without guests", () => {
+  test.use({ serverOptions: { flags: [`--api-key=test:${"s".repeat(32)}`] } });
+
+  test("a member signs out, and signs in from a working or revoked invite", async ({ person, server }) => {
+    const [ada, ben] = [await person("Ada"), await person("Ben", { viewport })];
+    const house = new House(server);
+    for (const member of [ada, ben]) await house.settle(member);
+    const link = await createVault(ada);
+    const [{ account }] = (await ask(ben.page, [["account", {}]])) as [{ account: { login: string } }];
+    ben.watch.allow(/status of 40[13]/);
+    async function signInFromInvite(): Promise<void> {
+      await expect(ben.get("lobby-uninvited")).toBeVisible();
+      await ben.page.goto("about:blank");
+      await ben.page.goto(server.url + link);
+      await expect(ben.get("lobby").or(ben.get("lobby-uninvited"))).toBeVisible();
+      await ben.get("open-sign-in").click();
+      await ben.get("sign-in-login").fill(account.login);
+      await ben.get("sign-in-password").fill("open sesame");
+      await ben.get("sign-in").click();
+      await expect(ben.get("chat-message")).toContainText("the combination");
+    }
+
+    await ben.get("home-settings").click();
+    await ben.get("sign-out").click();
+    await signInFromInvite();
+
+    await ask(ada.page, [["revoke_grants", { room: "vault", invitations: true }]]);
+    await ben.page.context().clearCookies();
+    await ben.page.reload();
+    await signInFromInvite();
+  });
+});

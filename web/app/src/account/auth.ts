@@ -4,6 +4,7 @@ import type { Home } from "../state/home/home.svelte";
 import type { Navigation } from "../state/room/navigation.svelte";
 import type { Page } from "../state/app/page.svelte";
 import type { Rooms } from "../state/room/rooms.svelte";
+import { signedIn } from "../state/app/signed-in";
 import type { VoiceClient } from "../state/app/voice-client";
 
 interface Deps {
@@ -29,8 +30,12 @@ export async function authenticate(
   const account = await how(client.accounts);
   const { connection, home, page } = deps;
   if (account.state === "active") {
-    if (client.state === "idle" || client.state === "closed") await home.reconnect();
-    else connection.user = client.user ?? null;
+    signedIn.remember(true); // the cookie is set, whether or not a connection follows
+    if (client.state === "idle" || client.state === "closed") {
+      // This client has dropped the tab's invitation. A new one presents it with the cookie, which redeems it.
+      if (page.claims?.room !== undefined && page.claims.name === undefined) connection.close();
+      await home.reconnect();
+    } else connection.user = client.user ?? null;
     if (page.preferences.name === "") page.preferences.name = account.name;
   }
   return account;

@@ -84,7 +84,7 @@
 
   // The server rejected the invitation, so reconnect without it.
   $effect(() => {
-    if (preJoin.invitationExpired) connection.close();
+    if (preJoin.invitationExpired) untrack(() => connection.close());
   });
 
   // Open the microphone right away if permission was granted before, but never prompt.

@@ -1,4 +1,4 @@
-import type { Account, Conversation, RoomSummary, User } from "@hubbub/client";
+import type { Account, Conversation, HubbubError, RoomSummary, User } from "@hubbub/client";
 import { othersIn } from "../../text/others";
 import { linkFragment } from "../../text/room-key";
 import { pathOfView, viewFromUrl, type View } from "../../text/view";
@@ -35,7 +35,11 @@ export class Home {
   unreachable = $state(false);
   #conversations = $state.raw<readonly Conversation[]>([]);
   readonly conversations = $derived.by(() =>
-    this.#conversations.map((conversation) => this.#connection.blockFilter.conversation(conversation)),
+    this.#conversations.map((conversation) => ({
+      ...this.#connection.blockFilter.conversation(conversation),
+      // A new name arrives with the profile, and does not change the conversation.
+      people: conversation.people.map((user) => ({ ...user, name: this.#people?.of(user.id)?.name ?? user.name })),
+    })),
   );
   rooms = $state.raw<ReadonlyMap<string, RoomSummary>>(new Map());
   /** On phones, the people drawer covers the view until the selection changes. */
@@ -54,12 +58,14 @@ export class Home {
   readonly #page: Page;
   readonly #connection: Connection;
   readonly #navigation: Navigation;
+  readonly #people: People | undefined;
   #connecting: Promise<void> | undefined;
 
   constructor(page: Page, connection: Connection, navigation: Navigation, people?: People) {
     this.#page = page;
     this.#connection = connection;
     this.#navigation = navigation;
+    this.#people = people;
     this.search = new Search(connection);
     this.reads = new Reads(page, connection);
     this.alerts = new MessageAlerts(page, connection, {
@@ -198,7 +204,7 @@ export class Home {
     if (!this.account) signedIn.remember(false);
   }
 
-  /** Retries until connected. */
+  /** Retries until connected, or until the server refuses the sign-in. */
   reconnect(): Promise<void> {
     return (this.#connecting ??= this.#connectWithRetry().finally(() => (this.#connecting = undefined)));
   }
@@ -329,10 +335,17 @@ export class Home {
       ).connect();
       this.unreachable = false;
       return true;
-    } catch {
-      this.unreachable = true;
+    } catch (error) {
+      const { code } = error as Partial<HubbubError>;
+      this.unreachable = code !== 401 && code !== 403;
       this.#connection.close();
-      return false;
+      if (this.unreachable) return false;
+      if (this.#page.claims) {
+        this.#page.discardToken(); // the cookie may still be valid
+        return this.#tryConnect();
+      }
+      this.#connection.home = undefined;
+      return true;
     }
   }
 
