@@ -1,6 +1,6 @@
 import type { Account, RoomAccess, RoomReader } from "@hubbub/client";
 import { expect, test } from "vitest";
-import { locksOut, staying, type Entry } from "../src/room-settings/narrowing";
+import { endingGrants, locksOut, staying, type Entry } from "../src/room-settings/narrowing";
 
 const user = (id: string) => ({ id, name: id });
 const readers: RoomReader[] = [
@@ -25,7 +25,7 @@ test.each<[Entry, Entry, string[]]>([
   [{ enter: "link" }, closed, ["member", "owner", "added moderator", "caller"]],
   [{ enter: "invited" }, closed, ["added moderator"]],
 ])("who stays from %j to %j", (from, to, expected) => {
-  const stay = staying(access, [user("caller"), user("member"), user("guest")], from, to);
+  const stay = staying(access, [user("caller"), user("member"), user("guest"), user("moderator")], from, to);
   expect(stay.map((reader) => reader.user.id)).toEqual(expected);
 });
 
@@ -38,4 +38,19 @@ test.each<[string, NonNullable<Account["role"]>, Entry, boolean]>([
   ["moderator", "moderator", { enter: "invited" }, false],
 ])("whether the %s (%s) is locked out by %j", (id, role, to, expected) => {
   expect(locksOut(access, { ...user(id), role } as Account, {}, to)).toBe(expected);
+});
+
+test.each<[NonNullable<Account["role"]>, Entry, string[]]>([
+  ["owner", { enter: "invited" }, ["adopt listen_link", "adopt sign_up_link"]],
+  ["member", { enter: "link" }, ["invitation", "adopt listen_link"]],
+  ["moderator", { enter: "link" }, ["invitation"]],
+])("which links the %s can keep when a room with %j keeps moderators out", (role, from, expected) => {
+  const grants = [
+    { id: "1", uses: 0, kind: "invitation", by: "member" },
+    { id: "2", uses: 0, kind: "listen_link", by: "moderator" },
+    { id: "3", uses: 0, kind: "sign_up_link", by: "moderator" },
+    { id: "4", uses: 0, kind: "invitation", by: "moderator", suspended: true },
+  ] as const;
+  const ending = endingGrants({ ...access, grants }, { ...user(role), role } as Account, from, closed);
+  expect(ending.map(({ kind, adopt }) => (adopt ? `adopt ${kind}` : kind))).toEqual(expected);
 });

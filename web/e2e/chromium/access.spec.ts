@@ -173,3 +173,49 @@ test("another expiry replaces an invite, unless it was copied", async ({ person,
   await expireAfter("1 year", 2);
   await expect(ada.get("invite-earlier")).toBeVisible();
 });
+
+test("room settings follow other changes, and keep an excluded moderator's link", async ({ person, server }) => {
+  const [ada, mo] = [await person("Ada", { viewport }), await person("Mo")];
+  const house = new House(server);
+  for (const member of [ada, mo]) await house.settle(member);
+  await ask(ada.page, [
+    ["change_person", { user: await idOf(mo), role: "moderator" }],
+    ["make_room", { name: "den", enter: "invited" }],
+  ]);
+  await openSection(ada, "access");
+  await ada.get("save-room").click();
+  await expect(ada.get("toast")).toHaveText("Saved.");
+  await ada.get("room-limit").fill("8");
+  await ask(mo.page, [
+    ["change_room", { room: "den", enter: "link" }],
+    ["set_listen_link", { room: "den", enabled: true }],
+  ]);
+  await expect(ada.get("room-enter-link")).toBeChecked();
+  await expect(ada.get("room-limit")).toHaveValue("8");
+
+  await ada.get("room-enter-invited").check();
+  await ada.get("room-exclude").check();
+  await ada.get("save-room").click();
+  await ada.page.getByRole("checkbox", { name: "Listen link by Mo" }).check();
+  await ada.get("confirm").click();
+  await expect(ada.get("unsaved")).toBeEmpty();
+  await ada.get("room-readers").click();
+  await expect(ada.get("grant")).toContainText("by Ada");
+  await expect(ada.get("grant")).not.toContainText("Suspended");
+});
+
+test("demoting a group of hosts offers to keep their links", async ({ person, server }) => {
+  const [ada, ben] = [await person("Ada", { viewport }), await person("Ben")];
+  const house = new House(server);
+  for (const member of [ada, ben]) await house.settle(member);
+  const [{ group }] = (await ask(ada.page, [["make_group", { name: "Team" }]])) as [{ group: { id: string } }];
+  await ask(ada.page, [
+    ["change_group", { group: group.id, add: [await idOf(ben)] }],
+    ["make_room", { name: "den", enter: "invited" }],
+    ["set_room_group", { room: "den", group: group.id, role: "host" }],
+  ]);
+  await ask(ben.page, [["invite", { room: "den" }]]);
+  await openSection(ada, "people");
+  await ada.get("room-group-role").selectOption("speaker");
+  await expect(ada.get("keep-grant")).toHaveAccessibleName(/by Ben/);
+});

@@ -48,7 +48,7 @@
   const { members, reset: resetWords } = $derived(cleanupWords(language.locale));
   const joined = $derived(members.joined(language.when.ago(person.createdAt, Date.now())));
   const invite = $derived(person.invite && members.invite(inviteCode(person.invite.id)));
-  const presence = $derived(online || self ? t.online : person.seenAt ? lastSeen(person.seenAt) : "");
+  const presence = $derived((online && !disabled) || self ? t.online : person.seenAt ? lastSeen(person.seenAt) : "");
   const line = $derived([person.login, joined, invite, presence].filter(Boolean).join(" · "));
   const badge = $derived(
     disabled ? t.closed : person.role && person.role !== "member" ? t.role[person.role] : undefined,
@@ -61,12 +61,12 @@
   async function disable() {
     const words = language.t.confirm.disableAccount;
     const question = { ...words, title: words.title(people.label(person)) };
-    if (await withLinks?.ask(question, { user: person.id, demoted: false })) await change({ state: "disabled" });
+    if (await withLinks?.ask(question, { users: [person.id], demoted: false })) await change({ state: "disabled" });
   }
   async function changeRole(select: HTMLSelectElement) {
     const role = select.value as NonNullable<Account["role"]>;
     const question = accessWords(language.locale).demote(people.label(person), t.role[role]);
-    const confirmed = role !== "member" || (await withLinks?.ask(question, { user: person.id, demoted: true }));
+    const confirmed = role !== "member" || (await withLinks?.ask(question, { users: [person.id], demoted: true }));
     if (!confirmed || !(await change({ role }))) select.value = person.role ?? "member";
   }
   async function resetProfile() {

@@ -1,7 +1,7 @@
 <script lang="ts">
   import type { AccessGrant } from "@hubbub/client";
   import { accessWords } from "../i18n/access-words";
-  import { usePage } from "../state/context";
+  import { usePage, usePeople } from "../state/context";
   import { describeGrant, titleOfGrant } from "./grant-text";
 
   interface Props {
@@ -18,11 +18,18 @@
   /** Lists the invites, links and keys that a change concerns, and lets the user choose among them. */
   let { grants, chosen = $bindable(), legend, hint, room, testid = "keep-grant" }: Props = $props();
   const { language } = usePage();
+  const people = usePeople();
   const t = $derived(accessWords(language.locale));
 
   function titleOf(grant: AccessGrant): string {
     const title = titleOfGrant(grant, language);
     return grant.title && grant.room !== room ? t.inRoom(title, grant.title) : title;
+  }
+
+  function describe(grant: AccessGrant): string {
+    const creator = grant.by === undefined ? undefined : people.of(grant.by);
+    const line = describeGrant(grant, language, creator && people.label(creator));
+    return grant.suspended ? `${t.suspended} · ${line}` : line;
   }
 </script>
 
@@ -46,7 +53,7 @@
       {#each grants as grant (grant.id)}
         <label class="check">
           <input type="checkbox" value={grant.id} data-testid={testid} data-kind={grant.kind} bind:group={chosen} />
-          <span>{titleOf(grant)}<small>{describeGrant(grant, language)}</small></span>
+          <span>{titleOf(grant)}<small>{describe(grant)}</small></span>
         </label>
       {/each}
     </div>

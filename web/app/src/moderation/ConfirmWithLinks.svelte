@@ -6,9 +6,9 @@
   import FormError from "../ui/FormError.svelte";
   import BanGrants from "./BanGrants.svelte";
 
-  /** Confirms a change that takes a user's rights, and lets their links be kept. */
+  /** Confirms a change that takes users' rights, and lets their links be kept. */
   interface Change {
-    user: string;
+    users: readonly string[];
     /** Absent for the server. */
     room?: string;
     /** They only lose a role. */
@@ -37,7 +37,9 @@
 
 {#if pending}
   <Confirm {...pending.question} disabled={attempt.busy} {onyes} onclose={() => answer(false)}>
-    <BanGrants bind:this={links} users={[pending.user]} room={pending.room} demoted={pending.demoted} />
+    {#if pending.users.length > 0}
+      <BanGrants bind:this={links} users={pending.users} room={pending.room} demoted={pending.demoted} />
+    {/if}
     <FormError text={attempt.problem} />
   </Confirm>
 {/if}

@@ -1,16 +1,16 @@
 <script lang="ts">
-  import type { AccessGrant, LastingRoom, RoomReader } from "@hubbub/client";
+  import type { LastingRoom, RoomReader } from "@hubbub/client";
   import Confirm from "../dialogs/Confirm.svelte";
   import { accessWords } from "../i18n/access-words";
   import { useHome, usePage, usePeople } from "../state/context";
   import { describeReader } from "../grants/grant-text";
   import GrantChoices from "../grants/GrantChoices.svelte";
-  import { excludes, narrows, type Choice, type Entry } from "./narrowing";
+  import { excludes, narrows, type Choice, type EndingGrant, type Entry } from "./narrowing";
 
   interface Props {
     room: LastingRoom;
     to: Entry;
-    ending: readonly AccessGrant[];
+    ending: readonly EndingGrant[];
     stay: readonly RoomReader[];
     /** The room has more readers or participants than are known here. */
     partial: boolean;
@@ -40,9 +40,10 @@
   title={t.narrowTitle(titles.of(room.name))}
   text={narrows(room, to) ? t.narrowText : t.excludeText}
   yes={language.t.house.room.save}
-  onyes={() => onanswer({ kept, removed })}
+  onyes={() => onanswer({ kept: ending.filter(({ id }) => kept.includes(id)), removed })}
   onclose={() => onanswer()}
 >
+  {#if narrows(room, to) && excludes(to)}<small>{t.excludeText}</small>{/if}
   {#if losesAccess}<strong role="alert" data-testid="locks-out">{t.locksOut}</strong>{/if}
   <GrantChoices grants={ending} room={room.name} bind:chosen={kept} />
   {#if stay.length > 0}

@@ -88,7 +88,7 @@
       return;
     }
     const question = { ...removeMember, title: removeMember.title(name) };
-    if (await withLinks?.ask(question, { user: user.id, room: room.name, demoted: true }))
+    if (await withLinks?.ask(question, { users: [user.id], room: room.name, demoted: true }))
       await act(() => rooms.setRole(room.name, user.id, null));
   }
 </script>

@@ -71,10 +71,10 @@
   /** If the server admits only invited guests, "link" and "members" are equivalent. */
   const closed = $derived(connection.home?.guests === false);
   // svelte-ignore state_referenced_locally -- initial value
-  const initialEnter = terms.enter;
+  const redundant = terms.enter === "members" ? "link" : "members";
   const offered = $derived(
     (["link", "members", "invited"] as const).filter(
-      (value) => !closed || value !== "members" || initialEnter === "members",
+      (value) => !closed || value !== redundant || value === terms.enter,
     ),
   );
   const enters = $derived(

@@ -2,9 +2,9 @@
   import type { LastingRoom, Role, RoomGroup, UserGroup } from "@hubbub/client";
   import { onMount } from "svelte";
   import { accessWords } from "../i18n/access-words";
+  import ConfirmWithLinks from "../moderation/ConfirmWithLinks.svelte";
   import { FormRequest } from "../state/app/form-request.svelte";
   import { useConnection, usePage } from "../state/context";
-  import { useConfirm } from "../state/use-confirm";
   import FormError from "../ui/FormError.svelte";
   import Row from "../ui/Row.svelte";
 
@@ -12,10 +12,12 @@
   let { room }: { room: LastingRoom } = $props();
   const { language } = usePage();
   const connection = useConnection();
-  const confirm = useConfirm();
   const t = $derived(language.t.groups);
   const words = $derived(language.t.house.room);
   const attempt = new FormRequest(() => language.t.account.problem);
+  /** The limit of `access_grants`. */
+  const maxUsers = 200;
+  let withLinks = $state<ConfirmWithLinks>();
   let groups = $state.raw<readonly UserGroup[]>([]);
   let assigned = $state.raw<readonly RoomGroup[]>([]);
   const roleOf = (group: UserGroup) => assigned.find(({ id }) => id === group.id)?.role ?? "none";
@@ -27,14 +29,16 @@
   onMount(() => attempt.run(read));
 
   /** Asks before a role change that revokes access or ends links. */
-  async function confirmChange(group: UserGroup, role: Role | null): Promise<boolean> {
+  async function confirmChange(group: UserGroup, role: Role | null) {
     const losesAccess = role === null && room.enter === "invited";
     if (!losesAccess && roleOf(group) !== "host") return true;
-    const { demote, groupIssued } = accessWords(language.locale);
+    const { demote } = accessWords(language.locale);
     const question = losesAccess
       ? { title: t.revokeTitle(group.name), text: t.revokeText, yes: t.revoke }
       : demote(group.name, role ? words.roles[role] : t.noRole);
-    return confirm({ ...question, text: `${question.text} ${groupIssued}` });
+    const members = await connection.client!.groups.members(group.id).catch(() => []);
+    const users = members.slice(0, maxUsers).map(({ user }) => user.id);
+    return withLinks?.ask(question, { users, room: room.name, demoted: true });
   }
 
   async function change(group: UserGroup, select: HTMLSelectElement) {
@@ -49,6 +53,7 @@
 {#if groups.length > 0}
   <h3>{t.title}</h3>
   <FormError text={attempt.problem} />
+  <ConfirmWithLinks bind:this={withLinks} />
   <ul>
     {#each groups as group (group.id)}
       <Row title={group.name} line={t.count(group.members)} data-testid="room-group">

@@ -1,7 +1,6 @@
 <script lang="ts">
   import type { LastingRoom, RoomAccess } from "@hubbub/client";
   import type { ComponentProps } from "svelte";
-  import { changedSettings } from "../captions/changed-settings";
   import RoomCaptionFields from "../captions/RoomCaptionFields.svelte";
   import { useConfirm } from "../state/use-confirm";
   import { FormRequest } from "../state/app/form-request.svelte";
@@ -10,12 +9,13 @@
   import Field from "../ui/Field.svelte";
   import Icon from "../ui/Icon.svelte";
   import FormError from "../ui/FormError.svelte";
-  import { Edits, guardUnsaved } from "../state/unsaved.svelte";
+  import { guardUnsaved, SharedEdits } from "../state/unsaved.svelte";
   import SaveBar from "../ui/SaveBar.svelte";
   import {
     endingGrants,
     excludes,
     locksOut,
+    losesRights,
     narrows,
     removeReaders,
     staying,
@@ -24,7 +24,7 @@
   } from "./narrowing";
   import NarrowingDialog from "./NarrowingDialog.svelte";
   import { shortensRetention } from "./retention";
-  import RoomFields, { type RoomPart, type RoomPolicy } from "./RoomFields.svelte";
+  import RoomFields, { type RoomPart } from "./RoomFields.svelte";
 
   let {
     room,
@@ -39,92 +39,79 @@
   const t = $derived(language.t.house.room);
   const attempt = new FormRequest(() => language.t.account.problem);
   const removal = new FormRequest(() => language.t.account.problem);
-  // svelte-ignore state_referenced_locally -- initial value
-  let terms = $state<RoomPolicy>({
-    topic: room.topic,
-    enter: room.enter,
-    speak: room.speak,
-    keep: room.keep,
-    limit: room.limit,
-    quality: room.quality,
-    asides: room.asides,
-    sounds: room.sounds,
-    record: room.record,
-    idle: room.idle ?? 0,
-    idleRoom: room.idleRoom ?? "",
-    category: room.category ?? "",
-    textOnly: room.textOnly ?? false,
-    announcement: room.announcement ?? false,
-    slowMode: room.slowMode ?? 0,
-    excludeModerators: room.excludeModerators ?? false,
-  });
-  // svelte-ignore state_referenced_locally
-  let typed = $state(room.title ?? room.name);
-  const title = $derived(toName(typed));
-  let tried = $state(false);
-  // svelte-ignore state_referenced_locally -- the retention that the form started with, or last saved
-  let savedKeep = terms.keep;
-  // svelte-ignore state_referenced_locally -- the same for who is admitted, which another host may have narrowed since
-  let savedEntry = { enter: terms.enter, excludeModerators: terms.excludeModerators };
-  // svelte-ignore state_referenced_locally -- the same for the caption settings
-  let savedCaptions = { language: room.language ?? "", vocabulary: room.vocabulary ?? "" };
-  let captions = $state({ ...savedCaptions });
-  let narrowing = $state.raw<ComponentProps<typeof NarrowingDialog>>();
-  const edits = new Edits(
-    () => [typed, terms, captions],
+  /** A save overrides it, because the room list follows later. */
+  let saved = $derived(room);
+  const edits = new SharedEdits(
+    () => ({
+      title: saved.title ?? saved.name,
+      topic: saved.topic,
+      enter: saved.enter,
+      speak: saved.speak,
+      keep: saved.keep,
+      limit: saved.limit,
+      quality: saved.quality,
+      asides: saved.asides,
+      sounds: saved.sounds,
+      record: saved.record,
+      idle: saved.idle ?? 0,
+      idleRoom: saved.idleRoom ?? "",
+      category: saved.category ?? "",
+      textOnly: saved.textOnly ?? false,
+      announcement: saved.announcement ?? false,
+      slowMode: saved.slowMode ?? 0,
+      excludeModerators: saved.excludeModerators ?? false,
+      language: saved.language ?? "",
+      vocabulary: saved.vocabulary ?? "",
+    }),
     (section) => section !== "people" && section !== "readers" && section !== "log",
   );
   guardUnsaved(edits);
+  const title = $derived(toName(edits.values.title));
+  let tried = $state(false);
+  let narrowing = $state.raw<ComponentProps<typeof NarrowingDialog>>();
 
   async function onsubmit(event: SubmitEvent) {
     event.preventDefault();
     tried = true;
     if (title === "") return;
-    // Another host may have extended the retention since the form was opened: do not revert that.
-    if (terms.keep === savedKeep) terms.keep = savedKeep = room.keep;
-    const { keep, enter, excludeModerators, ...others } = terms;
-    if (shortensRetention(room.keep, keep) && !(await confirmRetention(keep))) return;
-    const entry = changedSettings(savedEntry, { enter, excludeModerators });
-    const to = { ...room, ...entry };
-    const choice = await confirmNarrowing(to);
+    const [from, { changes }] = [saved, edits];
+    const to = { ...from, ...changes };
+    if (shortensRetention(from.keep, to.keep) && !(await confirmRetention(to.keep))) return;
+    const choice = await confirmNarrowing(from, to);
     if (!choice) return;
-    const settings = {
-      ...others,
-      ...entry,
-      ...(narrows(room, to) && { keepGrants: choice.kept }),
-      ...(keep !== savedKeep && { keep }),
-      title: title === room.name ? "" : title,
-    };
-    const sentCaptions = { ...captions };
-    const change = () =>
-      connection.client!.lastingRooms.change(room.name, {
-        ...settings,
-        ...changedSettings(savedCaptions, sentCaptions),
+    const change = async () => {
+      const { lastingRooms } = connection.client!;
+      const adopted = choice.kept.filter(({ adopt }) => adopt).map(({ id }) => id);
+      if (adopted.length > 0) await lastingRooms.adopt(from.name, adopted);
+      saved = await lastingRooms.change(from.name, {
+        ...changes,
+        ...("title" in changes && { title: title === from.name ? "" : title }),
+        ...(narrows(from, to) && { keepGrants: choice.kept.map(({ id }) => id) }),
       });
+    };
     if (!(await edits.save(() => attempt.run(change)))) return;
-    savedKeep = keep;
-    savedEntry = { enter, excludeModerators };
-    savedCaptions = sentCaptions;
-    if (await attempt.run(() => removeReaders(connection.client!.lastingRooms, room.name, choice.removed)))
+    if (await attempt.run(() => removeReaders(connection.client!.lastingRooms, from.name, choice.removed)))
       toasts.show(t.saved);
   }
 
   /** Asks which links to keep and whom to remove, if the change concerns any. Resolves to undefined to cancel. */
-  async function confirmNarrowing(to: Entry): Promise<Choice | undefined> {
+  async function confirmNarrowing(from: LastingRoom, to: Entry): Promise<Choice | undefined> {
     const nothing = { kept: [], removed: [] };
-    if (!narrows(room, to) && (!excludes(to) || excludes(room))) return nothing;
+    if (!narrows(from, to) && (!excludes(to) || excludes(from))) return nothing;
     let access!: RoomAccess;
     if (!(await attempt.run(async () => (access = await connection.client!.lastingRooms.access(room.name)))))
       return undefined;
     const { people = [], participants = 0 } = home.rooms.get(room.name) ?? {};
-    const stay = staying(access, people, room, to).filter(({ user }) => user.id !== home.account?.id);
-    const ending = endingGrants(access, room, to);
+    const stay = staying(access, people, from, to).filter(({ user }) => user.id !== home.account?.id);
+    const ending = endingGrants(access, home.account, from, to);
     const partial = access.total > access.readers.length || participants > people.length;
-    const endsLinks = narrows(room, to) && access.grants.some(({ kind }) => kind !== "stream_key");
+    const endsLinks = access.grants.some(
+      (grant) => (narrows(from, to) && grant.kind !== "stream_key") || losesRights(access, grant.by, to),
+    );
     const losesAccess = locksOut(access, home.account, room, to);
     if (!endsLinks && !losesAccess && stay.length === 0) return nothing;
     return new Promise<Choice | undefined>(
-      (onanswer) => (narrowing = { room, to, ending, stay, partial, losesAccess, onanswer }),
+      (onanswer) => (narrowing = { room: from, to, ending, stay, partial, losesAccess, onanswer }),
     ).finally(() => (narrowing = undefined));
   }
 
@@ -154,15 +141,15 @@
     <Field
       label={t.name}
       testid="room-title-field"
-      bind:value={typed}
+      bind:value={edits.values.title}
       problem={tried && title === "" ? t.nameMissing : undefined}
       maxlength={64}
       autocomplete="off"
       disabled={readonly}
     />
   {/if}
-  <RoomFields bind:terms {part} name={room.name} disabled={readonly} />
-  {#if part === "voice"}<RoomCaptionFields bind:settings={captions} hasVocabulary disabled={readonly} />{/if}
+  <RoomFields terms={edits.values} {part} name={room.name} disabled={readonly} />
+  {#if part === "voice"}<RoomCaptionFields settings={edits.values} hasVocabulary disabled={readonly} />{/if}
   <FormError text={attempt.problem} testid="room-problem" />
   {#if !readonly}<SaveBar form={edits} testid="save-room" />{/if}
 </form>

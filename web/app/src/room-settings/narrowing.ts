@@ -1,5 +1,6 @@
 import {
   HubbubError,
+  type AccessGrant,
   type Account,
   type LastingRoom,
   type LastingRooms,
@@ -14,9 +15,12 @@ export interface Entry {
   readonly excludeModerators?: boolean | undefined;
 }
 
-/** The IDs of the grants that a host keeps, and the readers whom they remove. */
+/** A grant that a change ends. With `adopt`, a host must take it over to keep it. */
+export type EndingGrant = AccessGrant & { readonly adopt: boolean };
+
+/** The grants that a host keeps, and the readers whom they remove. */
 export interface Choice {
-  readonly kept: readonly string[];
+  readonly kept: readonly EndingGrant[];
   readonly removed: readonly RoomReader[];
 }
 
@@ -26,11 +30,25 @@ export const narrows = (from: Entry, to: Entry): boolean => levels.indexOf(to.en
 
 export const excludes = ({ enter, excludeModerators }: Entry): boolean => enter === "invited" && !!excludeModerators;
 
-/** The grants that a change ends, unless they are kept. */
-export function endingGrants({ grants }: RoomAccess, from: Entry, to: Entry): RoomAccess["grants"] {
-  const ends = ({ kind }: (typeof grants)[number]) =>
-    kind === "invitation" || kind === "listen_link" || (kind === "sign_up_link" && to.enter === "invited");
-  return narrows(from, to) ? grants.filter(ends) : [];
+/** Whether a user is a moderator who no longer manages the room after a change. */
+export function losesRights({ readers }: RoomAccess, id: string | undefined, to: Entry): boolean {
+  const { rank, reason, role } = readers.find(({ user }) => user.id === id) ?? {};
+  return excludes(to) && rank === "moderator" && !(reason === "role" && role === "host");
+}
+
+/** The grants that a change ends, and that the viewer can keep. */
+export function endingGrants(access: RoomAccess, viewer: Account | undefined, from: Entry, to: Entry): EndingGrant[] {
+  const isRevoked = ({ kind }: AccessGrant) =>
+    narrows(from, to) &&
+    (kind === "invitation" || kind === "listen_link" || (kind === "sign_up_link" && to.enter === "invited"));
+  const mayAdopt = ({ kind, suspended }: AccessGrant) =>
+    !suspended &&
+    !losesRights(access, viewer?.id, to) &&
+    (kind !== "pin" || !narrows(from, to)) &&
+    (kind !== "sign_up_link" || viewer?.role !== "member");
+  return access.grants
+    .map((grant) => ({ ...grant, adopt: losesRights(access, grant.by, to) }))
+    .filter((grant) => (grant.adopt ? mayAdopt(grant) : isRevoked(grant)));
 }
 
 /**
@@ -45,6 +63,7 @@ export function staying({ readers }: RoomAccess, inVoice: readonly User[], from:
   );
   for (const user of inVoice) {
     const { rank, reason } = readers.find((reader) => reader.user.id === user.id) ?? {};
+    if (rank === "moderator" && excludes(to)) continue;
     if (reason !== "link" && !stay.some((reader) => reader.user.id === user.id))
       stay.push({ user, reason: "present", ...(rank && { rank }) });
   }

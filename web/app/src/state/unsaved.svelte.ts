@@ -28,11 +28,9 @@ export class Edits implements SavedForm {
   saving = $state(false);
   #saved = $state("");
   readonly #values: () => unknown;
-  readonly staysIn: (section: string | undefined) => boolean;
 
-  constructor(values: () => unknown, staysIn: (section: string | undefined) => boolean = () => false) {
+  constructor(values: () => unknown) {
     this.#values = values;
-    this.staysIn = staysIn;
     this.#saved = JSON.stringify(values());
   }
 
@@ -61,8 +59,10 @@ export class SharedEdits<T extends Record<string, string | number | boolean>> im
   readonly values: T;
   #typed = $state.raw<Partial<T>>({});
   readonly #current: () => T;
+  readonly staysIn: (section: string | undefined) => boolean;
 
-  constructor(current: () => T) {
+  constructor(current: () => T, staysIn: (section: string | undefined) => boolean = () => false) {
+    this.staysIn = staysIn;
     this.#current = current;
     this.values = { ...current() };
     for (const field of Object.keys(this.values))

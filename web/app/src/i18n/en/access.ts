@@ -36,6 +36,7 @@ export const access = {
   lastUse: (when: string) => `last used ${when}`,
   suspended: "Suspended",
   suspendedHint: "Its creator has a new password, was banned, or may no longer create it.",
+  ownersOnly: "Only an owner can revoke it",
   revokeTitle: (kind: string) => `Revoke ${kind}?`,
   revokeAll: "Revoke all guest invites",
   allInvites: "all guest invites",
@@ -63,7 +64,7 @@ export const access = {
   narrowText:
     "Earlier invites and links stop working, except those that you keep. Guests who came by an invite stay only if you keep it, even those in voice. A dial-in PIN is replaced.",
   excludeText:
-    "Server moderators lose their rank in this room. Those who were added to it, or are in voice, stay. Links, stream keys and PINs that moderators created for it stop working.",
+    "Server moderators lose their rank in this room, and only those who were added to it stay. Their links, stream keys and PINs stop working. Those that you keep become yours.",
   locksOut: "You will lose access too, because you have no role of your own in this room. To stay, add yourself first.",
   stay: "People who keep access",
   stayHint:
@@ -80,7 +81,6 @@ export const access = {
     yes: "Change role",
   }),
   roleIssued: "Invites and links that need their role stop working. Those that you keep become yours.",
-  groupIssued: "Invites and links that its members created with this role stop working.",
   earlierLink: "The earlier link still works.",
   passwordHint:
     "A new password turns off these invites and links. Keep only those that you recognize. Unused invites from before v0.2.0 can’t be listed, and end too.",

@@ -34,6 +34,7 @@ export const access: typeof en = {
   lastUse: (when) => `最近使用：${when}`,
   suspended: "已暂停",
   suspendedHint: "创建者已修改密码、曾被封禁，或已无权创建。",
+  ownersOnly: "只有所有者可以撤销",
   revokeTitle: (kind) => `撤销${kind}？`,
   revokeAll: "撤销所有访客邀请",
   allInvites: "所有访客邀请",
@@ -60,7 +61,7 @@ export const access: typeof en = {
   narrowText:
     "除您保留的以外，此前的邀请和链接都将失效。通过邀请加入的访客（包括正在语音中的）仅在您保留该邀请时才能留下。拨入 PIN 码会被更换。",
   excludeText:
-    "服务器管理员在此房间将不再拥有管理权限。已被添加或正在语音中的管理员会留下。管理员为此房间创建的链接、推流密钥和 PIN 将失效。",
+    "服务器管理员在此房间将不再拥有管理权限。只有已被添加的管理员会留下。他们的链接、推流密钥和 PIN 将失效，您保留的将归您所有。",
   locksOut: "您在此房间没有自己的角色，因此也将失去访问权限。如需保留，请先添加自己。",
   stay: "仍可访问的人",
   stayHint: "取消勾选即可移除。他们创建的链接将失效，即使您选择了保留。仅在语音中的人离开前仍可收听并看到新消息。",
@@ -76,7 +77,6 @@ export const access: typeof en = {
     yes: "更改角色",
   }),
   roleIssued: "依赖对方角色的邀请和链接将失效。您保留的将转到您名下。",
-  groupIssued: "其成员凭此角色创建的邀请和链接将失效。",
   earlierLink: "之前的链接仍然有效。",
   passwordHint:
     "修改密码后，这些邀请和链接将失效。请只保留您认识的。v0.2.0 之前创建且尚未使用的邀请无法列出，也会失效。",
