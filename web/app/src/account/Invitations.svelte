@@ -2,6 +2,7 @@
   import type { Link } from "@hubbub/client";
   import { onMount } from "svelte";
   import { titleOfGrant } from "../grants/grant-text";
+  import { accessWords } from "../i18n/access-words";
   import GrantRow from "../room-settings/GrantRow.svelte";
   import { useConfirm } from "../state/use-confirm";
   import { useConnection, useHome, usePage, usePeople } from "../state/context";
@@ -82,11 +83,12 @@
     return `${t.madeAt(language.when.ago(createdAt, Date.now()))} · ${end}`;
   }
 
-  function notesOf({ uses: left, expires, rooms: opens }: Link): string[] {
+  function notesOf({ uses: left, expires, rooms: opens, locked }: Link): string[] {
     return [
       expires === undefined ? t.noEnd : "",
       left === undefined ? "" : t.left(left),
       language.list(opens.map((room) => titles.of(room))),
+      locked ? accessWords(language.locale).ownersOnly : "",
     ].filter(Boolean);
   }
 </script>
@@ -104,16 +106,18 @@
       {t.copy}
     </button>
   {/if}
-  <button
-    type="button"
-    class="button quiet"
-    data-testid="end-link"
-    aria-label={t.endLink(label)}
-    disabled={attempt.busy}
-    onclick={() => end(link)}
-  >
-    {t.end}
-  </button>
+  {#if !link.locked}
+    <button
+      type="button"
+      class="button quiet"
+      data-testid="end-link"
+      aria-label={t.endLink(label)}
+      disabled={attempt.busy}
+      onclick={() => end(link)}
+    >
+      {t.end}
+    </button>
+  {/if}
 {/snippet}
 
 <form {onsubmit}>
@@ -166,7 +170,7 @@
             creator={creator && people.label(creator)}
             notes={notesOf(link)}
             busy={attempt.busy}
-            onrestore={() => restore(link)}
+            onrestore={link.locked ? undefined : () => restore(link)}
             data-testid="open-link"
             data-kind={kind}
           >

@@ -26,10 +26,18 @@
   /** Changes only with its content, so that an update of the users keeps the choices. */
   const ids = $derived(users.join(" "));
 
+  /** Omits the server invites that the user may not revoke. */
+  async function read(): Promise<AffectedGrants> {
+    const { accounts, lastingRooms } = connection.client!;
+    const found = await lastingRooms.affectedGrants({ users: ids.split(" "), ...(room !== undefined && { room }) });
+    const links = found.known.some((grant) => grant.room === undefined) ? await accounts.links() : [];
+    return { ...found, known: found.known.filter(({ id }) => !links.some((link) => link.id === id && link.locked)) };
+  }
+
   $effect(() => {
     let current = true;
     [affected, kept, revoked] = [undefined, [], []];
-    connection.client?.lastingRooms.affectedGrants({ users: ids.split(" "), ...(room !== undefined && { room }) }).then(
+    read().then(
       (found) => current && (affected = found),
       () => {}, // the ban does not depend on it, and the Access page lists them later
     );
