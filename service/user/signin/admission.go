@@ -11,6 +11,7 @@ import (
 	"hubbub/api/grants"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
+	"hubbub/internal/policy"
 	"hubbub/internal/quota"
 	"hubbub/service/user/accounts"
 	"hubbub/service/user/accounts/accountdb"
@@ -42,6 +43,8 @@ type Admission struct {
 	state accountdb.State
 	link  string
 	rooms []string // those of the link that still admit its users
+	// suspected means that the applicant could be a user who is under moderation.
+	suspected bool
 }
 
 // Admit is the one check for every way in which users get themselves an account. It applies the sign-up policy, the
@@ -50,7 +53,8 @@ func (s *Service) Admit(ctx context.Context, r *accounthttp.Request, who Applica
 	settings := s.cfg.Accounts.Settings()
 	var limit *quota.NetworkLimiter
 	var rooms []string
-	held := who.Held || settings.Newcomers.PausedAfter != 0 || s.mayEvade(quota.Network(r.Address), settings.Newcomers)
+	suspected := who.Held || s.mayEvade(quota.Network(r.Address), settings.Newcomers)
+	held := suspected || settings.Newcomers.PausedAfter != 0
 	switch {
 	case who.Link != "":
 		l, err := s.findLink(ctx, who.Link)
@@ -82,9 +86,9 @@ func (s *Service) Admit(ctx context.Context, r *accounthttp.Request, who Applica
 		}
 	}
 	if held {
-		return Admission{accountdb.Waiting, who.Link, rooms}, nil
+		return Admission{accountdb.Waiting, who.Link, rooms, suspected}, nil
 	}
-	return Admission{accountdb.Active, who.Link, rooms}, nil
+	return Admission{accountdb.Active, who.Link, rooms, false}, nil
 }
 
 // mayEvade reports whether a new account from a network could belong to a user who is under moderation.
@@ -109,6 +113,11 @@ func (s *Service) Create(
 	}
 	if err != nil {
 		return a, err
+	}
+	if admission.suspected { // a restriction that every moderator can lift, and that approval clears
+		if _, err := s.store.Change(ctx, a.User, accountdb.Changes{RestrictedBy: new(policy.RoomHost)}); err != nil {
+			s.cfg.Log.Warn("failed to mark a new account as possible ban evasion", "user", a.User, "err", err)
+		}
 	}
 	details := map[string]any{"role": a.Role, "state": a.State}
 	if a.Invite.ID != "" {

@@ -26,6 +26,8 @@ type accountsParams struct {
 type accountsResult struct {
 	// Up to 100 accounts.
 	Accounts []accountwire.Account `json:"accounts"`
+	// The IDs of those that wait because they share a network or a provider's identity with a user under moderation.
+	Suspected []string `json:"suspected,omitempty"`
 }
 
 // list returns a page of the server's accounts. Requires the moderator or owner role.
@@ -37,14 +39,18 @@ func (s *Service) list(ctx context.Context, c caller.Caller, in accountsParams) 
 	return s.cfg.Accounts.Confirmed(ctx, c, policy.ManageAccounts, func(ctx context.Context) (any, error) {
 		found, err := s.store.List(ctx, query)
 		all := make([]accountwire.Account, len(found))
+		var suspected []string
 		for i, a := range found {
+			if a.State == accountdb.Waiting && a.RestrictedBy != 0 {
+				suspected = append(suspected, a.User)
+			}
 			all[i] = accountwire.AccountOf(a)
 			all[i].Locked = a.State == accountdb.Disabled && !policy.MayLift(c.ReachIn(""), a.RestrictedBy)
 			if a.Invite.ID != "" {
 				all[i].Invite = new(accountwire.AccountInvite(a.Invite))
 			}
 		}
-		return accountsResult{all}, err
+		return accountsResult{all, suspected}, err
 	}), nil
 }
 

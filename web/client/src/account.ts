@@ -268,6 +268,11 @@ export class Accounts {
     return (await this.#parts.request("accounts", which, read)).accounts;
   }
 
+  /** Lists up to 100 accounts that wait for approval, and which of them may be evading a ban. */
+  waiting(): Promise<{ readonly accounts: readonly Account[]; readonly suspected?: readonly string[] }> {
+    return this.#parts.request("accounts", { state: "waiting" }, read);
+  }
+
   /** Only owners can assign roles. Disabling signs out all devices. `resetProfile` resets name, bio and avatar. */
   async changePerson(
     user: string,

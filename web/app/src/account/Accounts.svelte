@@ -19,9 +19,11 @@
     owner: boolean;
     /** Accounts pending approval. */
     waiting: readonly Account[];
+    /** The IDs of those among them who may be evading a ban. */
+    suspected: readonly string[];
     ondecided: (person: Account) => void;
   }
-  let { owner, waiting, ondecided }: Props = $props();
+  let { owner, waiting, suspected, ondecided }: Props = $props();
   const { language } = usePage();
   const people = usePeople();
   const connection = useConnection();
@@ -137,7 +139,8 @@
     <ul>
       {#each waiting as person (person.id)}
         {@const line = person.invite ? `${person.login} · ${words.invite(inviteCode(person.invite.id))}` : person.login}
-        <Row title={people.label(person)} {line} data-testid="waiting-person" data-name={person.name}>
+        {@const badge = suspected.includes(person.id) ? words.suspected : undefined}
+        <Row title={people.label(person)} {line} {badge} data-testid="waiting-person" data-name={person.name}>
           {#snippet mark()}
             <span class="check">
               <input

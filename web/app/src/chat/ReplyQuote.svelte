@@ -11,11 +11,13 @@
   const { language } = usePage();
   const t = $derived(language.t.chat);
   const entry = $derived(chat.messageAt(seq));
+  /** A purge leaves no placeholder, only a gap among the loaded messages. */
+  const purged = $derived((chat.entries[0]?.seq ?? seq) < seq);
 </script>
 
 <button type="button" tabindex="-1" data-testid="answered" title={t.toAnswered} onclick={() => chat.find(seq)}>
   <Icon name="reply" size={14} />
-  {#if !entry}<span>{t.earlier}</span>
+  {#if !entry}<span>{purged ? t.deleted : t.earlier}</span>
   {:else if entry.blocked}<span>{language.t.safety.blockedMessage}</span>
   {:else}<strong class="cut"><PersonName person={{ id: entry.user, name: entry.name }} /></strong>
     <span>

@@ -27,13 +27,14 @@
   const moderator = $derived(home.mayManageAccounts);
   const owner = $derived(connection.may("manage_server"));
   const reviewer = $derived(connection.may("review_reports") || home.reviewedRooms.length > 0);
+  let suspected = $state.raw<readonly string[]>([]);
   let waiting = $state.raw<readonly Account[]>([]);
 
   $effect(() => {
     if (!moderator) return;
     void home.waitingAccounts;
-    connection.client?.accounts.list({ state: "waiting" }).then(
-      (accounts) => (waiting = accounts),
+    connection.client?.accounts.waiting().then(
+      (found) => ([waiting, suspected] = [found.accounts, found.suspected ?? []]),
       () => {},
     );
   });
@@ -89,7 +90,12 @@
   {#snippet children(section)}
     {#if section?.view}<section.view />
     {:else if section?.id === "people"}
-      <Accounts {owner} {waiting} ondecided={(person) => (waiting = waiting.filter(({ id }) => id !== person.id))} />
+      <Accounts
+        {owner}
+        {waiting}
+        {suspected}
+        ondecided={(person) => (waiting = waiting.filter(({ id }) => id !== person.id))}
+      />
     {:else if section?.id === "server"}<ServerSettings again onnamed={() => toasts.show(t.account.saved)} />{/if}
   {/snippet}
   {#snippet captions()}<CaptionStrip />{/snippet}

@@ -76,6 +76,11 @@ export interface AccountResult {
 export interface AccountsResult {
   /** Up to 100 accounts. */
   readonly accounts: readonly Account[];
+  /**
+   * The IDs of those that wait because they share a network or a provider's identity with a user
+   * under moderation.
+   */
+  readonly suspected?: readonly string[];
 }
 
 /**

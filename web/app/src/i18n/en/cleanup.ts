@@ -8,6 +8,7 @@ export const cleanup = {
     joined: (ago: string) => `Joined ${ago}`,
     invite: (code: string) => `Invite ${code}`,
     created: (ago: string, by?: string) => (by ? `Created by ${by} ${ago}` : `Created ${ago}`),
+    suspected: "Possible ban evasion",
     noInvite: "No known invite",
     select: (name: string) => `Select ${name}`,
     selectAll: "Select all",

@@ -7,6 +7,7 @@ export const cleanup: typeof en.cleanup = {
     joined: (ago) => `${ago}加入`,
     invite: (code) => `邀请 ${code}`,
     created: (ago, by) => (by ? `${ago}由 ${by} 创建` : `${ago}创建`),
+    suspected: "疑似规避封禁",
     noInvite: "无邀请记录",
     select: (name) => `选择 ${name}`,
     selectAll: "全选",
