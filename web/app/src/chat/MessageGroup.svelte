@@ -200,7 +200,6 @@
                 encrypted={chat.encrypted}
                 mentioned={chat.mentions.in(entry)}
                 self={chat.self}
-                inGroup={entry.mentioned === true}
                 after={entry.edited ? edited : undefined}
                 onpress={people.of(entry.user)?.bot ? (command) => press(entry, command) : undefined}
               />{/if}

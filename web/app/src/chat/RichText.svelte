@@ -16,14 +16,12 @@
     mentioned?: readonly Named[];
     /** The user's id, to highlight their mentions. */
     self?: string;
-    /** Highlights mentions of groups, because the message mentions the user. */
-    inGroup?: boolean;
     /** Rendered at the end of the text. */
     after?: Snippet | undefined;
     /** Set for a bot's message, to enable its buttons. */
     onpress?: ((command: string) => Promise<boolean>) | undefined;
   }
-  let { text, encrypted, mentioned = [], self = "", inGroup = false, after, onpress }: Props = $props();
+  let { text, encrypted, mentioned = [], self = "", after, onpress }: Props = $props();
   const blocks = $derived(markdown(text, mentioned));
   const catalog = useEmoji();
   const large = $derived(isEmoji(expandShortcodes(text, (name) => catalog.find(name, encrypted) && "🙂")));
@@ -52,7 +50,7 @@
           {onpress}
         />{:else}[{node.text}]({node.command}){/if}{:else if node.kind === "mention"}<span
         class="mention"
-        class:self={node.user === self || node.user === "*" || (inGroup && node.user.startsWith("group:"))}
+        class:self={node.user === self || node.user === "*"}
       >
         {node.text}
       </span>{:else if node.kind === "bold"}<strong>
