@@ -40,6 +40,8 @@
   .hands {
     display: flex;
     min-width: 0;
+    /* Toasts take the rest. */
+    max-width: calc(40cqw - 16px);
   }
   @container page (max-width: 640px) {
     .line {

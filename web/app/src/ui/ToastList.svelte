@@ -75,6 +75,17 @@
     position: relative;
     inset: auto;
   }
+  /* One line fits between the stage and the controls, beside the raised hands. */
+  .low p {
+    padding: 6px 14px;
+    font-size: 0.875rem;
+  }
+  @media (min-width: 521px) {
+    :global(main:not(.covered):has(.hands .queue)) .low:not([popover]) {
+      margin-left: 40%;
+      justify-items: end;
+    }
+  }
   /* The chat drawer covers all but the controls, with its composer at the bottom. */
   :global(.covered) .low {
     position: fixed;
@@ -86,10 +97,6 @@
       position: fixed;
       inset: max(58px + env(safe-area-inset-top), var(--clear)) 12px auto;
       gap: 4px;
-    }
-    .low p {
-      padding: 6px 14px;
-      font-size: 0.875rem;
     }
   }
   /* Over a dialog's title. Reset the default popover border and background. */
