@@ -40,6 +40,8 @@ func TestAccountsAreListedByJoinDateAndInvite(t *testing.T) {
 		var old, public struct{ ID, Secret string }
 		owner.MustCall("make_link", object{"kind": "invite", "uses": 2}, &old)
 		s.browser().signUp("zed", old.Secret)
+		later := time.Now().Add(time.Millisecond)
+		wait.Until(t, "the next invite is newer", func() bool { return time.Now().After(later) })
 		owner.MustCall("make_link", object{"kind": "invite", "uses": 2}, &public)
 		s.browser().signUp("bob", public.Secret)
 		s.browser().signUp("max", public.Secret)
