@@ -135,7 +135,7 @@ OpenParams:
 Order: {from: moderate, note: Either Participant or User identifies the target.}
 OutsideView:
   from: Door
-  omit: [encrypted]
+  omit: [encrypted, textOnly]
   types: {people: '[]User'}
 PartOfFile:
   note: >-

@@ -26,6 +26,8 @@ type View struct {
 	Title        string `json:"title,omitempty"`
 	Topic        string `json:"topic,omitempty"`
 	Participants int    `json:"participants"`
+	// The room has no voice or video.
+	TextOnly bool `json:"textOnly,omitempty"`
 	// The first 12 participants.
 	People []ViewPerson `json:"people"`
 	// Whether the room is being recorded.
@@ -56,7 +58,7 @@ func (r *Rooms) ViewOf(name string, participants int, people []identity.User) Vi
 		v.People[i] = ViewPerson{ID: user.ID, Name: user.Name}
 	}
 	if e := r.current.Load().byName[name]; e != nil {
-		v.Title, v.Topic = e.Title, e.Topic
+		v.Title, v.Topic, v.TextOnly = e.Title, e.Topic, e.TextOnly
 	}
 	return v
 }

@@ -66,6 +66,25 @@ test("a guest on a phone learns whom their link admits, and Back closes the chat
   await gus.expectConnected();
 });
 
+test("an invite to a text room opens no microphone", async ({ person, server }) => {
+  const [ada, gus] = [await person("Ada"), await person("Gus", { viewport })];
+  await new House(server).settle(ada);
+  const link = await createVault(ada);
+  await ask(ada.page, [["change_room", { room: "vault", textOnly: true }]]);
+  await gus.page.addInitScript(() => {
+    MediaDevices.prototype.getUserMedia = navigator.mediaDevices.getUserMedia = () => {
+      sessionStorage.setItem("asked", "yes");
+      return Promise.reject(new Error("unexpected"));
+    };
+  });
+  await gus.page.goto(server.url + link);
+  await expect(gus.get("lobby")).toContainText("This is a text room");
+  await gus.get("lobby-name").fill("Gus");
+  await gus.get("join").click();
+  await expect(gus.get("chat-message")).toContainText("the combination");
+  expect(await gus.page.evaluate(() => sessionStorage.getItem("asked"))).toBeNull();
+});
+
 test.describe("on a server without guests", () => {
   test.use({ serverOptions: { flags: [`--api-key=test:${"s".repeat(32)}`] } });
 

@@ -97,7 +97,8 @@ type Account struct {
 	Creator   string    // user ID of the bot's creator; empty for humans
 	// RevokedAt is when the credentials that act for the account were last revoked, in Unix milliseconds, or 0.
 	RevokedAt int64
-	// RestrictedBy is the rank that disabled the account, or that left the bot without a token.
+	// RestrictedBy is the rank that disabled the account, or that left the bot without a token. For a waiting account,
+	// any rank means that it may be evading a ban.
 	RestrictedBy policy.Rank
 	Invite       Invite // zero unless it signed up with a link
 

@@ -45,6 +45,7 @@
   const broadcast = $derived(
     preJoin.selected && isSameRoom(preJoin.selected.room, name) ? preJoin.selected.broadcast : undefined,
   );
+  const textOnly = $derived(preJoin.selected?.textOnly === true && isSameRoom(preJoin.selected.room, name));
   let notice = $state<HTMLElement>();
   const transcribing = $derived(preJoin.selected?.transcribing && isSameRoom(preJoin.selected.room, name));
   let broadcastNotice = $state<HTMLElement>();
@@ -89,7 +90,7 @@
 
   // Open the microphone right away if permission was granted before, but never prompt.
   $effect(() => {
-    if (listening || !preJoin.loaded || preJoin.closed) microphone.close();
+    if (listening || textOnly || !preJoin.loaded || preJoin.closed) microphone.close();
     else void openIfAllowed();
   });
 
@@ -118,7 +119,7 @@
       if (preJoin.key !== undefined) page.keys.set(meant, preJoin.key);
       rooms.name = meant;
     }
-    await rooms.join(noticeShown, broadcastShown);
+    await rooms.join(noticeShown, broadcastShown, textOnly);
     if (!page.name) nameField?.focus();
     else if (!toRoomName(rooms.name)) form.querySelector<HTMLElement>("#room")?.focus();
   }
@@ -194,20 +195,24 @@
             </div>
           {/if}
           {#if !single}<RoomPicker {preJoin} />{/if}
-          <Segments
-            legend={t.lobby.joinAs}
-            testid="lobby-mode"
-            bind:value={preferences.joinAs}
-            choices={[
-              { value: "talk", label: t.lobby.talk, icon: "microphone" },
-              { value: "muted", label: t.lobby.muted, icon: "microphone-off" },
-              { value: "listen", label: t.lobby.listen, icon: "headphones" },
-            ]}
-          />
+          {#if !textOnly}
+            <Segments
+              legend={t.lobby.joinAs}
+              testid="lobby-mode"
+              bind:value={preferences.joinAs}
+              choices={[
+                { value: "talk", label: t.lobby.talk, icon: "microphone" },
+                { value: "muted", label: t.lobby.muted, icon: "microphone-off" },
+                { value: "listen", label: t.lobby.listen, icon: "headphones" },
+              ]}
+            />
+          {/if}
         </div>
 
         <div class="sound">
-          {#if listening}
+          {#if textOnly}
+            <p class="hint">{t.lobby.textOnly}</p>
+          {:else if listening}
             <p class="hint">{t.lobby.listenHint}</p>
           {:else if microphone.error}
             <DeviceHelp trouble={microphone.error} />

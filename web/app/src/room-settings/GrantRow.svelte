@@ -39,7 +39,7 @@
 <Row
   {title}
   badge={grant.suspended ? t.suspended : undefined}
-  line={grant.suspended ? `${t.suspendedHint} ${line}` : line}
+  line={grant.suspended ? `${line} · ${t.suspendedHint}` : line}
   {...data}
 >
   {#snippet mark()}<span class="mark"><Icon name={icons[grant.kind]} /></span>{/snippet}

@@ -683,6 +683,8 @@ export interface Door {
   readonly title?: string;
   readonly topic?: string;
   readonly participants: number;
+  /** The room has no voice or video. */
+  readonly textOnly?: true;
   /** The first 12 participants. */
   readonly people: readonly DoorPerson[];
   /** Whether the room is being recorded. */

@@ -83,7 +83,7 @@ export const access = {
   roleIssued: "Invites and links that need their role stop working. Those that you keep become yours.",
   earlierLink: "The earlier link still works.",
   passwordHint:
-    "A new password turns off these invites and links. Keep only those that you recognize. Unused invites from before v0.2.0 can’t be listed, and end too.",
+    "A new password turns off these invites and links. Keep only those that you recognize. Invites that aren’t listed here end too.",
   banIssued: "Their invites and links stop working. Those that you keep become yours.",
   alsoRevoke: "Also revoke",
   banKnown: "They could come back with these.",

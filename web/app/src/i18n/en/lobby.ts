@@ -27,6 +27,7 @@ export const lobby = {
   talk: "Mic on",
   muted: "Muted",
   listen: "Listen only",
+  textOnly: "This is a text room. You don’t need a microphone.",
   listenHint: "No microphone needed. You can turn it on later.",
   join: "Join",
   joining: "Joining…",

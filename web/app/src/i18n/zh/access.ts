@@ -78,8 +78,7 @@ export const access: typeof en = {
   }),
   roleIssued: "依赖对方角色的邀请和链接将失效。您保留的将转到您名下。",
   earlierLink: "之前的链接仍然有效。",
-  passwordHint:
-    "修改密码后，这些邀请和链接将失效。请只保留您认识的。v0.2.0 之前创建且尚未使用的邀请无法列出，也会失效。",
+  passwordHint: "修改密码后，这些邀请和链接将失效。请只保留您认识的。未在此列出的邀请也会失效。",
   banIssued: "对方的邀请和链接将失效。您保留的将转到您名下。",
   alsoRevoke: "同时撤销",
   banKnown: "对方可以通过这些再次进入。",

@@ -26,6 +26,7 @@ export const lobby: typeof en.lobby = {
   talk: "开麦",
   muted: "静音",
   listen: "仅收听",
+  textOnly: "这是文字房间，不需要麦克风。",
   listenHint: "无需麦克风，之后可随时开启。",
   join: "加入房间",
   joining: "正在加入…",

@@ -70,7 +70,7 @@ export class Rooms {
   }
 
   /** Joins the room called `name`. `noticeShown`: the user has seen that it is being recorded; `broadcastShown` likewise. */
-  async join(noticeShown = false, broadcastShown = false): Promise<void> {
+  async join(noticeShown = false, broadcastShown = false, textOnly = false): Promise<void> {
     const {
       language: { t },
       name,
@@ -86,6 +86,7 @@ export class Rooms {
     await this.#joinAsPreferred(
       room,
       noticeShown ? "given" : confirmJoining(this.#page, this.#navigation, room, broadcastShown),
+      textOnly,
     );
   }
 
@@ -241,20 +242,22 @@ export class Rooms {
   }
 
   /** Joins in the preferred microphone state: unmuted, muted or listen-only. */
-  async #joinAsPreferred(room: string, consenting: Consent | Promise<Consent>): Promise<void> {
+  async #joinAsPreferred(room: string, consenting: Consent | Promise<Consent>, textOnly = false): Promise<void> {
     const { place } = this.#navigation;
     const { microphone, name, preferences } = this.#page;
     this.name = room;
     this.joining = true;
     void this.#navigation.loadSession(); // while the microphone opens
     // Without a microphone the user joins muted, and the room says so.
-    const opened = Promise.resolve(preferences.joinAs === "listen" ? microphone.close() : microphone.ready());
+    const opened = Promise.resolve(
+      textOnly || preferences.joinAs === "listen" ? microphone.close() : microphone.ready(),
+    );
     this.#connectMeanwhile(name, room, opened).catch(() => {}); // joining reports it
     try {
       await opened;
       const consent = await consenting;
       if (consent === "declined" || this.#navigation.place !== place) return;
-      const session = await this.#enter(name, room, preferences.joinsTalking);
+      const session = await this.#enter(name, room, !textOnly && preferences.joinsTalking);
       if (!session) return;
       muteIfUninformed(session, consent);
       if (!preferences.joinsTalking && !session.voice.muted) session.voice.silence(); // chosen during the join
