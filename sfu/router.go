@@ -208,6 +208,13 @@ func (r *Router) Speakers(within time.Duration) (speaking []string) {
 	return speaking
 }
 
+// IsConnecting reports whether a peer of this node is attached, but cannot receive media yet.
+func (r *Router) IsConnecting() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.ContainsFunc(r.subscribers, func(s *subscriber) bool { return !s.peer.client.Connected.Load() })
+}
+
 // Close detaches all peers, without closing them, and closes the relays.
 func (r *Router) Close() {
 	r.mu.Lock()

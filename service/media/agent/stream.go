@@ -20,8 +20,9 @@ const (
 	maxQueued = wire.MaxBinary
 	// maxCatchUp is the number of frames that are made up for after the process was stalled.
 	maxCatchUp = 5
-	// connectTime is the number of frames that a caller's media may take to connect after they have joined.
-	connectTime = 50
+	// A greeting waits for connectTime frames after the caller has joined, and, if they are on this node, for settleTime
+	// after their media has connected.
+	connectTime, settleTime = 50, 15
 )
 
 // The values of audioDroppedEvent.Reason.
@@ -136,7 +137,9 @@ func (st *stream) tick(v *visit, skipped int) {
 		st.drop(v.voice.clear(), whileMuted)
 	}
 	if v.held > 0 && len(st.seat.Participants()) > 1 {
-		v.held--
+		if v.held--; v.peer.Router().IsConnecting() {
+			v.held = max(v.held, settleTime)
+		}
 	}
 	if v.held == 0 && v.voice.tick() {
 		st.conn.Send(noticePlayed.Frame(audioPlayedEvent{st.millis(st.played + v.voice.played)}))

@@ -14,6 +14,7 @@ import (
 	"hubbub/sfu/codec"
 	"hubbub/signaling/client"
 	"hubbub/test/helpers/inprocess"
+	"hubbub/test/helpers/media"
 	"hubbub/test/helpers/testclient"
 	"hubbub/test/helpers/tone"
 	"hubbub/test/helpers/wait"
@@ -157,6 +158,24 @@ func TestAgentTakesNothingIntoTheNextRoom(t *testing.T) {
 		require.Less(t, testclient.ToneLevel(frame, hostTone), 0.5)
 	}
 	require.Empty(t, second.Frames())
+}
+
+func TestGreetingWaitsForTheCallersMedia(t *testing.T) {
+	s := startAgentServer(t)
+	link, err := s.Node.FirstOwner(t.Context())
+	require.NoError(t, err)
+	ada := s.Owner(t, link)
+	made := ada.MustMakeBot("Reception")
+	bot := s.Agent(t, client.ConnectParams{Token: made.Token}, false)
+	call := ada.MustRing(made.Bot.ID, "audio")
+	bot.MustAccept(call.ID)
+	ada.MustCall("join", map[string]string{"room": call.Room, "offer": media.Offer(1)}, nil) // it never connects
+	bot.In(call.Room)
+	bot.Say(testclient.PCM(otherTone, 1000))
+	wait.Until(t, "the greeting would have begun", func() bool { return len(bot.Frames()) > 75 })
+	var queue struct{ Played, Cleared int }
+	bot.MustCall("clear_audio", nil, &queue)
+	require.Equal(t, []int{0, 1000}, []int{queue.Played, queue.Cleared})
 }
 
 func TestAgentAnswersACall(t *testing.T) {
