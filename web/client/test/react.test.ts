@@ -436,6 +436,16 @@ describe("a call", () => {
     expect(server.connection.last("hangup")?.params).toEqual({ call: "c2" });
   });
 
+  it("is refused during an outage, and not placed after it", async () => {
+    server.reachable = false;
+    await perform(() => server.connection.close(1006, ""), 1_000);
+    await perform(() => calls.current.call("u-bob"));
+    expect(calls.current.error?.reason).toBe("disconnected");
+    server.reachable = true;
+    await perform(() => {}, 10_000);
+    expect([count("connect"), count("call")]).toEqual([2, 0]);
+  });
+
   it("that we place is joined only once it is accepted", async () => {
     const placed: Call = { ...ringing, id: "c2", from: ringing.to, to: ringing.from, room: "call-c2" };
     server.answers["call"] = () => ({ result: { call: placed } });

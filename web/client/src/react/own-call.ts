@@ -33,6 +33,8 @@ export class OwnCall extends State<CallsState> {
 
   /** An `end` before the server's response also ends this call. */
   async place(user: string, media?: CallMedia, options?: SeatOptions): Promise<void> {
+    // The request would wait, and open the microphone when the user has given up.
+    if (this.client.state === "reconnecting") throw new HubbubError(0, "disconnected", "no connection to the server");
     const ends = this.#ends;
     const call = await this.client.call(user, media);
     if (ends === this.#ends) this.#adopt(call, options);
