@@ -160,14 +160,19 @@ test.describe("the React example", () => {
       // Without the configuration, calls depend on the inlined worker.
       filter: (path) => !["node_modules", "vite.config.js"].includes(basename(path)),
     });
-    await run("npm", ["install", "--no-save", "--no-audit", "--no-fund", "--prefer-offline", tarball], { cwd });
+    // A Vite build earlier in this worker leaves NODE_ENV=production (`resolveConfig` in Vite's source).
+    await run(
+      "npm",
+      ["install", "--include=dev", "--no-save", "--no-audit", "--no-fund", "--prefer-offline", tarball],
+      { cwd },
+    );
     await run("npm", ["run", "build"], { cwd }).catch((cause: { stdout: string }) => {
       throw new Error(`the example does not build: ${cause.stdout}`, { cause }); // tsc reports on stdout
     });
     const key = `${API_KEY.id}:${API_KEY.secret}`;
     server = await Server.start({ flags: ["--origin=*", `--api-key=${key}`] });
     // The development server: only there does StrictMode repeat effects, and Vite 7 lose the worker's file.
-    const env = { ...process.env, HUBBUB_URL: server.url, HUBBUB_API_KEY: key, PORT: "0" };
+    const env = { ...process.env, NODE_ENV: "development", HUBBUB_URL: server.url, HUBBUB_API_KEY: key, PORT: "0" };
     const child = (example = spawn(process.execPath, ["server.js"], { cwd, env, stdio: ["ignore", "pipe", "pipe"] }));
     let errors = "";
     child.stderr.on("data", (chunk: Buffer) => (errors += chunk.toString()));
