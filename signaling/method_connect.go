@@ -88,7 +88,7 @@ func connect(ctx context.Context, c *request, in connectParams) (any, error) {
 		s.seat.SeparateScreenAudio()
 	}
 	s.client.ReadsConversations, s.client.SupportsMoves, s.client.SupportsRemote = in.Conversations, in.Moves, in.Remote
-	s.client.ReadsPermissions = in.Permissions
+	s.client.ReadsPermissions, s.client.Exclusive = in.Permissions, s.voice != nil
 	c.server.hooks.connecting(ctx, s.client)
 	signed, err := s.resumeToken()
 	if err != nil {

@@ -24,6 +24,8 @@ type Client struct {
 	ReadsConversations bool
 	// SupportsMoves means that the client follows a host's request to move to another room.
 	SupportsMoves bool
+	// Exclusive means that the session is to be its user's only one in voice.
+	Exclusive bool
 	// SupportsRemote means that the client obeys remote control notifications.
 	SupportsRemote bool
 	// ReadsPermissions means that the client has asked for the actions that it may take.

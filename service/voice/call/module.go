@@ -32,7 +32,10 @@ func (cs *Calls) Module() module.Module {
 			},
 			Displaced:     cs.hangUpDisplaced,
 			GrantsChanged: func(*online.Client) { task.Wake(cs.stale) },
-			Ended:         func(c *online.Client) { cs.Disconnected(c.User) },
+			Ended: func(c *online.Client) {
+				cs.Disconnected(c.User)
+				cs.hangUpAbandoned(c)
+			},
 		},
 	}
 }

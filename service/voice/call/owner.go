@@ -9,6 +9,7 @@ import (
 	"hubbub/api/online"
 	"hubbub/api/wire"
 	"hubbub/cluster/sharedstore"
+	"hubbub/internal/task"
 )
 
 // objectFor returns a call as one session of its parties sees it.
@@ -101,4 +102,36 @@ func (cs *Calls) hangUpDisplaced(who *online.Client, to string) {
 			}
 		})
 	}
+}
+
+// hangUpAbandoned ends the accepted call of an exclusive session that has ended, unless its user returns to the call's
+// room within the grace period. An idle tab would otherwise keep the other party busy. It does not block.
+func (cs *Calls) hangUpAbandoned(who *online.Client) {
+	if !who.Exclusive {
+		return
+	}
+	cs.table.mu.Lock()
+	active := cs.table.ofUser(who.User, time.Now())
+	cs.table.mu.Unlock()
+	for _, c := range active {
+		if c.State == Accepted && c.ownerFor(who.User) == who.Lineage {
+			cs.Tasks.Go(func() { cs.endUnlessRejoined(c, who.User) })
+		}
+	}
+}
+
+func (cs *Calls) endUnlessRejoined(c Call, user string) {
+	const checks = 6
+	req := reachRequest{User: user, Room: c.Room, Call: c.ID}
+	// A node of an earlier release reports neither seats nor calls.
+	seated := func(r reachResponse) bool { return r.Seated || r.Expected && r.Call == "" }
+	for range checks {
+		if task.Sleep(cs.ctx, DefaultLimits(cs.Grace).Lease/checks) != nil || cs.HasFinished(c.Room) || cs.isSeated(req) {
+			return
+		}
+		if _, found := cs.findUser(cs.ctx, req, seated); found {
+			return
+		}
+	}
+	cs.end(c)
 }

@@ -160,6 +160,23 @@ func TestCallsAndRoomsDisplaceEachOther(t *testing.T) {
 	})
 }
 
+func TestIdleTabDoesNotKeepTheCallOfAClosedOne(t *testing.T) {
+	inprocess.Test(t, scenario.TokensOnly, func(t *testing.T, s *inprocess.Server) {
+		idle, bea := s.Exclusive(t, "ada", ""), s.Member(t, "bea", nil)
+		for _, takenOver := range []bool{false, true} {
+			tab := s.Exclusive(t, "ada", "")
+			c := bea.MustAccept(tab.MustRing("bea", "audio").ID)
+			bea.In(c.Room)
+			tab.In(c.Room).Abort()
+			if takenOver {
+				idle.MustJoin(client.JoinParams{Room: c.Room, TakeOver: true})
+			}
+			time.Sleep(3 * time.Minute)
+			require.Equal(t, takenOver, isSeated(bea))
+		}
+	})
+}
+
 func TestCallBelongsToSessionThatPlacedOrAnsweredIt(t *testing.T) {
 	inprocess.Test(t, scenario.TokensOnly, func(t *testing.T, s *inprocess.Server) {
 		ada, adaIdle := s.Member(t, "ada", nil), s.Member(t, "ada", nil)
