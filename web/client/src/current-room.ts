@@ -8,7 +8,7 @@ import { HubbubError } from "./core/errors.js";
 import type { ClientOptions } from "./core/options.js";
 import { resolveJoin } from "./encryption/join-link.js";
 import { CALL_PREFIX, wantsEncryption } from "./encryption/room-encryption.js";
-import { acquireMicrophone, trackOf } from "./media/microphone.js";
+import { acquirePreferred, trackOf } from "./media/microphone.js";
 import type { JoinOptions } from "./media/room-options.js";
 import { Spare } from "./media/spare.js";
 import { Room } from "./room.js";
@@ -123,7 +123,7 @@ export class CurrentRoom {
     const owned = microphone === true;
     // In parallel, because the permission prompt may take a while.
     const [track, connected] = await Promise.allSettled([
-      owned ? acquireMicrophone() : trackOf(microphone),
+      owned ? acquirePreferred(options.microphoneId) : trackOf(microphone),
       abortable(this.#connect(name, options), signal),
     ]);
     if (track.status === "rejected") throw track.reason;

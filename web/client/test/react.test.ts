@@ -3,6 +3,7 @@ import { renderToString } from "react-dom/server";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import type { Call } from "../src/core/protocol.js";
 import { sleep } from "../src/core/sleep.js";
+import { rememberMicrophone } from "../src/element/chosen-microphone.js";
 import * as Hubbub from "../src/react/index.js";
 import { fakeBrowser, FakeTrack, type FakeBrowser } from "./fakes/browser.js";
 import { perform, strictRoot } from "./fakes/react.js";
@@ -115,6 +116,17 @@ describe("a room", () => {
       [],
       1,
     ]);
+  });
+
+  it("opens the microphone that the user has chosen in this tab, or else the default one", async () => {
+    rememberMicrophone("headset");
+    const open = vi.spyOn(browser.devices, "getUserMedia");
+    open.mockRejectedValueOnce(new DOMException("", "OverconstrainedError"));
+    const room = probe(() => Hubbub.useRoom("lounge"));
+    await show(room);
+    await perform(room.current.join);
+    expect(open.mock.calls[0]).toMatchObject([{ audio: { deviceId: { exact: "headset" } } }]);
+    expect(room.current.room?.microphone).toBe(microphone);
   });
 
   it("is shared by its components, and left with the last", async () => {
@@ -444,6 +456,15 @@ describe("a call", () => {
     server.reachable = true;
     await perform(() => {}, 10_000);
     expect([count("connect"), count("call")]).toEqual([2, 0]);
+  });
+
+  it("whose response was lost is hung up when it appears", async () => {
+    server.mute = true;
+    await perform(() => calls.current.call("u-bob"));
+    server.mute = false;
+    await perform(() => server.connection.close(1006, ""), 10_000);
+    await notify("call", { call: { ...accepted, id: "c2", from: ringing.to, to: ringing.from } });
+    expect([calls.current.error?.reason, count("hangup"), count("join")]).toEqual(["disconnected", 1, 0]);
   });
 
   it("that we place is joined only once it is accepted", async () => {

@@ -4,6 +4,7 @@ import { HubbubError, toHubbubError } from "../core/errors.js";
 import { listMicrophones, MicrophoneError, type AudioDevice, type MicrophoneProblem } from "../media/microphone.js";
 import type { Room } from "../room.js";
 import { continues, Credentials, type Token } from "./credentials.js";
+import { rememberMicrophone } from "./chosen-microphone.js";
 import type { ControlledElement, ControllerView } from "./controller-types.js";
 import { EncryptedRoomMemory, encryptionOptions, watchWorker } from "./encryption-options.js";
 import { refusesThisPage } from "./origin.js";
@@ -141,7 +142,7 @@ export class RoomController {
   }
 
   selectMicrophone(deviceId: string): void {
-    void this.#acquire((room) => room.acquireMicrophone({ deviceId }));
+    void this.#acquire((room) => room.acquireMicrophone({ deviceId }).then(() => rememberMicrophone(deviceId)));
   }
 
   /** Leaves after the current task, unless the element was only moved within the page. */

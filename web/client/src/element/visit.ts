@@ -3,6 +3,7 @@ import { HubbubError } from "../core/errors.js";
 import { MicrophoneError } from "../media/microphone.js";
 import type { JoinOptions } from "../media/room-options.js";
 import type { Room } from "../room.js";
+import { chosenMicrophone } from "./chosen-microphone.js";
 import type { ControlledElement, ControllerView } from "./controller-types.js";
 import type { Credentials, Token } from "./credentials.js";
 
@@ -59,7 +60,7 @@ export async function joinRoom(
   const options = { ...given, signal: visit.over.signal };
   if (client.grants?.role === "listener") return client.join(visit.room, options);
   try {
-    return await client.join(visit.room, { ...options, microphone: true, muted });
+    return await client.join(visit.room, { microphoneId: chosenMicrophone(), ...options, microphone: true, muted });
   } catch (error) {
     if (!(error instanceof MicrophoneError)) throw error;
     assertCurrent(visit);

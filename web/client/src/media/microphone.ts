@@ -68,6 +68,14 @@ export async function acquireMicrophone(options: MicrophoneOptions = {}): Promis
   return track;
 }
 
+/** Like `acquireMicrophone`, but opens the default device if the given one is missing. */
+export function acquirePreferred(deviceId: string | undefined): Promise<MediaStreamTrack> {
+  if (!deviceId) return acquireMicrophone();
+  return acquireMicrophone({ deviceId }).catch((error: MicrophoneError) =>
+    error.reason === "missing" ? acquireMicrophone() : Promise.reject(error),
+  );
+}
+
 /** Returns options that reproduce the track's audio processing. */
 export function sameProcessing(track: MediaStreamTrack): MicrophoneOptions {
   const { echoCancellation, noiseSuppression, autoGainControl } = track.getSettings() as MicrophoneOptions;

@@ -11,6 +11,8 @@ export interface JoinOptions extends EncryptionOptions {
    * stopped or replaced. A track the room opened is stopped by `leave` and replaced if its device is unplugged.
    */
   microphone?: MediaStreamTrack | MediaStream | boolean;
+  /** The device that `microphone: true` opens, from `listMicrophones`. The default one is used if it is missing. */
+  microphoneId?: string | undefined;
   /** Number of audio slots (simultaneous speakers), 10 by default; `0` for none. Capped by `limits.slots`. */
   slots?: number;
   /** Begin muted. */

@@ -21,11 +21,18 @@ export interface CallsState {
 export class OwnCall extends State<CallsState> {
   #own: { readonly id: string; readonly seat: Seat } | undefined;
   #ends = 0;
+  /** Whom we have called without getting a response. That was reported as a failure, so the call must not go on. */
+  #lost: string | undefined;
   readonly holders = new Holders(() => this.end());
 
   constructor(readonly client: Client) {
     super({ incoming: [] });
     client.on("call", (call) => {
+      if (call.to.id === this.#lost && !call.elsewhere) {
+        this.#lost = undefined;
+        this.#update({ error: new HubbubError(0, "disconnected", "the connection was lost while calling") });
+        client.hangup(call.id).catch(() => undefined);
+      }
       const isOver = call.id === this.#own?.id && !client.calls.includes(call);
       this.#update(isOver ? { ended: call } : {});
     });
@@ -36,7 +43,11 @@ export class OwnCall extends State<CallsState> {
     // The request would wait, and open the microphone when the user has given up.
     if (this.client.state === "reconnecting") throw new HubbubError(0, "disconnected", "no connection to the server");
     const ends = this.#ends;
-    const call = await this.client.call(user, media);
+    this.#lost = undefined;
+    const call = await this.client.call(user, media).catch((error: HubbubError) => {
+      if (error.isConnectionLoss) this.#lost = user;
+      throw error;
+    });
     if (ends === this.#ends) this.#adopt(call, options);
     else await this.client.hangup(call.id);
   }
