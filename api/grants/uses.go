@@ -129,6 +129,7 @@ type User struct {
 	person.Person
 
 	Grant string
+	Room  string // of the grant; "" for a sign-up link
 }
 
 // UsersIn returns the latest users of a room's grants and of sign-up links, newest first.
@@ -143,9 +144,9 @@ func (t *Table) UsesBy(ctx context.Context, users []string) ([]User, error) {
 }
 
 func (t *Table) users(ctx context.Context, condition string, args ...any) (all []User, err error) {
-	return storage.All(ctx, t.cfg.DB, `SELECT p.id, p.name, p.guest <> 0, u.id FROM grant_users u
+	return storage.All(ctx, t.cfg.DB, `SELECT p.id, p.name, p.guest <> 0, u.id, u.room FROM grant_users u
 		JOIN people p ON p.key = u.person WHERE `+condition+` ORDER BY u.at DESC`, args,
-		func(u *User) []any { return []any{&u.ID, &u.Name, &u.Guest, &u.Grant} })
+		func(u *User) []any { return []any{&u.ID, &u.Name, &u.Guest, &u.Grant, &u.Room} })
 }
 
 // UserData exports the invitations that a user has created. An erasure revokes what has their rights for good, since a

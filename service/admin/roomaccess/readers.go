@@ -189,8 +189,8 @@ func (s *Service) readersOf(ctx context.Context, name, everyone string, ways []g
 	}
 	for _, u := range users {
 		g := byID[u.Grant]
-		if r, listed := found[u.ID]; listed && g.ID != "" {
-			r.Grant = cmp.Or(r.Grant, g.ID)
+		if r, listed := found[u.ID]; listed && (g.ID != "" || u.Room == name) {
+			r.Grant = cmp.Or(r.Grant, u.Grant)
 			found[u.ID] = r
 		} else if g.Kind == grants.Invitation && s.identityOf(u.ID).Guest && s.cfg.Grants.Check(g, policy.Enter) == nil {
 			consider(guestBy(g, u.ID), readerObject{Reason: byLink, Grant: g.ID})

@@ -369,6 +369,7 @@ func TestPromotedGuestStaysListedUntilRemoved(t *testing.T) {
 		d.host.must("revoke_grants", object{"room": tea, "grants": []string{id}})
 		gus.session.WantClosed(client.CloseRemoved)
 		require.Equal(t, "host", d.host.accessPage().reader(gus).Role)
+		require.Equal(t, id, d.host.accessPage().reader(gus).Grant)
 
 		d.host.must("set_room_role", object{"room": tea, "user": gus.id, "role": nil})
 		time.Sleep(spread)

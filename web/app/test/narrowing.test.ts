@@ -1,6 +1,6 @@
 import type { Account, RoomAccess, RoomReader } from "@hubbub/client";
 import { expect, test } from "vitest";
-import { endingGrants, locksOut, staying, type Entry } from "../src/room-settings/narrowing";
+import { endingGrants, locksOut, removeReaders, staying, type Entry } from "../src/room-settings/narrowing";
 
 const user = (id: string) => ({ id, name: id });
 const readers: RoomReader[] = [
@@ -53,4 +53,18 @@ test.each<[NonNullable<Account["role"]>, Entry, string[]]>([
   ] as const;
   const ending = endingGrants({ ...access, grants }, { ...user(role), role } as Account, from, closed);
   expect(ending.map(({ kind, adopt }) => (adopt ? `adopt ${kind}` : kind))).toEqual(expected);
+});
+
+test("a removal goes on after a refusal, and names who remains on any page", async () => {
+  const after: RoomReader[] = [readers[0]!, { user: user("grouped"), reason: "group" }];
+  const removed: string[] = [];
+  const rooms = {
+    access: (_: string, offset = 0) => Promise.resolve({ readers: [after[offset]!], total: 2, grants: [], names: {} }),
+    setRole: (_: string, id: string) =>
+      id === "refused" ? Promise.reject(new Error("403")) : Promise.resolve(void removed.push(id)),
+    disconnect: () => Promise.resolve(),
+  };
+  const chosen = ["refused", "member", "grouped"].map((id): RoomReader => ({ user: user(id), reason: "role" }));
+  expect(await removeReaders(rooms, "den", chosen)).toEqual([user("refused"), user("grouped")]);
+  expect(removed).toEqual(["member", "grouped"]);
 });

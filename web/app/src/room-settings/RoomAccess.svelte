@@ -60,7 +60,9 @@
 
   const grantOf = (reader: RoomReader) => access?.grants.find(({ id }) => id === reader.grant);
 
-  const why = (reader: RoomReader) => describeReader(reader, language, grantOf(reader), nameOf);
+  const why = (reader: RoomReader) =>
+    describeReader(reader, language, grantOf(reader), nameOf) +
+    (reader.reason === "role" && reader.grant && !grantOf(reader) ? ` · ${t.endedInvite}` : "");
 
   /** Revokes one grant, or else all invitations. */
   async function revoke(grant?: AccessGrant) {
@@ -88,7 +90,7 @@
       return;
     }
     const question = { ...removeMember, title: removeMember.title(name) };
-    if (await withLinks?.ask(question, { users: [user.id], room: room.name, demoted: true }))
+    if (await withLinks?.ask(question, { users: [user.id], room: room.name, demoted: false }))
       await act(() => rooms.setRole(room.name, user.id, null));
   }
 </script>

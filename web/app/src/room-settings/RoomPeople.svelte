@@ -75,7 +75,7 @@
     const question = losesAccess
       ? { ...removeMember, title: removeMember.title(name) }
       : accessWords(language.locale).demote(name, next && next !== "banned" ? t.roles[next] : t.noRole);
-    return withLinks?.ask(question, { users: [user.id], room: room.name, demoted: true });
+    return withLinks?.ask(question, { users: [user.id], room: room.name, demoted: !losesAccess });
   }
 
   async function changeRole(person: RoomPerson, select: HTMLSelectElement) {

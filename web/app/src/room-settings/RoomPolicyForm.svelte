@@ -2,6 +2,7 @@
   import type { LastingRoom, RoomAccess } from "@hubbub/client";
   import type { ComponentProps } from "svelte";
   import RoomCaptionFields from "../captions/RoomCaptionFields.svelte";
+  import { accessWords } from "../i18n/access-words";
   import { useConfirm } from "../state/use-confirm";
   import { FormRequest } from "../state/app/form-request.svelte";
   import { useConnection, useHome, usePage } from "../state/context";
@@ -17,6 +18,7 @@
     locksOut,
     losesRights,
     narrows,
+    readAccess,
     removeReaders,
     staying,
     type Choice,
@@ -67,6 +69,7 @@
   );
   guardUnsaved(edits);
   const title = $derived(toName(edits.values.title));
+  const maxListed = 200;
   let tried = $state(false);
   let narrowing = $state.raw<ComponentProps<typeof NarrowingDialog>>();
 
@@ -90,8 +93,9 @@
       });
     };
     if (!(await edits.save(() => attempt.run(change)))) return;
-    if (await attempt.run(() => removeReaders(connection.client!.lastingRooms, from.name, choice.removed)))
-      toasts.show(t.saved);
+    const remaining = await removeReaders(connection.client!.lastingRooms, from.name, choice.removed);
+    if (remaining.length === 0) toasts.show(t.saved);
+    else attempt.problem = accessWords(language.locale).notRemoved(remaining.map(({ name }) => name));
   }
 
   /** Asks which links to keep and whom to remove, if the change concerns any. Resolves to undefined to cancel. */
@@ -99,19 +103,20 @@
     const nothing = { kept: [], removed: [] };
     if (!narrows(from, to) && (!excludes(to) || excludes(from))) return nothing;
     let access!: RoomAccess;
-    if (!(await attempt.run(async () => (access = await connection.client!.lastingRooms.access(room.name)))))
+    if (!(await attempt.run(async () => (access = await readAccess(connection.client!.lastingRooms, room.name)))))
       return undefined;
     const { people = [], participants = 0 } = home.rooms.get(room.name) ?? {};
     const stay = staying(access, people, from, to).filter(({ user }) => user.id !== home.account?.id);
     const ending = endingGrants(access, home.account, from, to);
-    const partial = access.total > access.readers.length || participants > people.length;
+    const partial = stay.length > maxListed || participants > people.length;
     const endsLinks = access.grants.some(
       (grant) => (narrows(from, to) && grant.kind !== "stream_key") || losesRights(access, grant.by, to),
     );
     const losesAccess = locksOut(access, home.account, room, to);
     if (!endsLinks && !losesAccess && stay.length === 0) return nothing;
     return new Promise<Choice | undefined>(
-      (onanswer) => (narrowing = { room: from, to, ending, stay, partial, losesAccess, onanswer }),
+      (onanswer) =>
+        (narrowing = { room: from, to, ending, stay: stay.slice(0, maxListed), partial, losesAccess, onanswer }),
     ).finally(() => (narrowing = undefined));
   }
 

@@ -82,17 +82,31 @@ export function locksOut(
   return self ? self.reason !== "role" : !from.role; // they may be on a later page
 }
 
-/** Takes the readers' own roles, and puts them out of voice. */
+/** Reads every page of a room's readers. */
+export async function readAccess(rooms: Pick<LastingRooms, "access">, room: string): Promise<RoomAccess> {
+  const first = await rooms.access(room);
+  const readers = [...first.readers];
+  for (let page = first; page.readers.length > 0 && readers.length < page.total; readers.push(...page.readers))
+    page = await rooms.access(room, readers.length);
+  return { ...first, readers: [...new Map(readers.map((reader) => [reader.user.id, reader])).values()] };
+}
+
+/** Takes the readers' own roles, and puts them out of voice. Resolves to those who may still have access. */
 export async function removeReaders(
-  rooms: Pick<LastingRooms, "setRole" | "disconnect">,
+  rooms: Pick<LastingRooms, "setRole" | "disconnect" | "access">,
   room: string,
   readers: readonly RoomReader[],
-): Promise<void> {
+): Promise<User[]> {
+  if (readers.length === 0) return [];
+  const remaining = new Set<string>();
   for (const { user, reason } of readers) {
-    if (reason === "role") await rooms.setRole(room, user.id, null);
-    else
-      await rooms.disconnect(room, user.id).catch((error: unknown) => {
-        if (!(error instanceof HubbubError && error.reason === "not_found")) throw error; // they have left
-      });
+    const removal = reason === "role" ? rooms.setRole(room, user.id, null) : rooms.disconnect(room, user.id);
+    await removal.catch((error: unknown) => {
+      const hasLeft = error instanceof HubbubError && error.reason === "not_found";
+      if (!hasLeft) remaining.add(user.id);
+    });
   }
+  const after = await readAccess(rooms, room).catch(() => undefined);
+  for (const { user, reason } of after?.readers ?? []) if (reason === "group") remaining.add(user.id);
+  return readers.map(({ user }) => user).filter(({ id }) => !after || remaining.has(id));
 }

@@ -53,6 +53,7 @@ export const access = {
   inactive: "Once their account is approved or enabled",
   ranks: { moderator: "Server moderator", owner: "Server owner" },
   group: (name: string) => `In the group ${name}`,
+  endedInvite: "Came by an invite that has ended",
   came: (kind: string, by: string) => `${kind} by ${by}`,
   removeName: (name: string) => `Remove ${name}`,
   remove: "Remove",
@@ -69,6 +70,7 @@ export const access = {
   stay: "People who keep access",
   stayHint:
     "Untick anyone you want to remove. Their links stop working, even those that you keep. Those who are only in voice hear it and see new messages until they leave.",
+  notRemoved: (names: string[]) => `Saved, but these people may still have access: ${names.join(", ")}. See Access.`,
   stayPartial: "There are more, listed under Access.",
   disconnect: (name: string) => ({
     title: `Remove ${name} from voice?`,

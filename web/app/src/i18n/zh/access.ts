@@ -50,6 +50,7 @@ export const access: typeof en = {
   inactive: "账户获批或启用后生效",
   ranks: { moderator: "服务器管理员", owner: "服务器所有者" },
   group: (name) => `属于群组 ${name}`,
+  endedInvite: "通过已失效的邀请加入",
   came: (kind, by) => `${by} 的${kind}`,
   removeName: (name) => `移除 ${name}`,
   remove: "移除",
@@ -65,6 +66,7 @@ export const access: typeof en = {
   locksOut: "您在此房间没有自己的角色，因此也将失去访问权限。如需保留，请先添加自己。",
   stay: "仍可访问的人",
   stayHint: "取消勾选即可移除。他们创建的链接将失效，即使您选择了保留。仅在语音中的人离开前仍可收听并看到新消息。",
+  notRemoved: (names) => `已保存，但以下人员可能仍可访问：${names.join("、")}。请在“访问”中查看。`,
   stayPartial: "其余人员请在“访问”中查看。",
   disconnect: (name) => ({
     title: `将 ${name} 移出语音？`,
