@@ -219,3 +219,35 @@ test("demoting a group of hosts offers to keep their links", async ({ person, se
   await ada.get("room-group-role").selectOption("speaker");
   await expect(ada.get("keep-grant")).toHaveAccessibleName(/by Ben/);
 });
+
+test("demoting a host in voice lists their links, and removing them those that they know", async ({
+  person,
+  server,
+}) => {
+  const [ada, ben] = [await person("Ada", { viewport }), await person("Ben", { viewport })];
+  const house = new House(server);
+  for (const one of [ada, ben]) await house.settle(one);
+  await ask(ada.page, [
+    ["make_room", { name: "den", enter: "invited" }],
+    ["set_room_role", { room: "den", user: await idOf(ben), role: "host" }],
+    ["set_listen_link", { room: "den", enabled: true }],
+  ]);
+  await openSection(ada, "readers");
+  await ada.get("remove-reader").click();
+  await expect(ada.get("revoke-known")).toHaveCount(1);
+
+  await ask(ada.page, [["set_listen_link", { room: "den", enabled: false }]]);
+  await ask(ben.page, [["invite", { room: "den" }]]);
+  for (const one of [ada, ben]) {
+    await one.page.goto(`${server.url}/r/den`);
+    await one.get("join-voice").click();
+    await one.expectConnected();
+  }
+  await ada.openMenu(ben);
+  await moderate(ada, "person-role-speaker");
+  await ada.get("keep-grant").check();
+  await ada.get("confirm").click();
+  await expect(ada.tile(ben)).toHaveAttribute("data-role", "speaker");
+  const [kept] = await ask(ada.page, [["access_grants", {}]]);
+  expect(kept).toMatchObject({ issued: [{ kind: "invitation" }, { kind: "sign_up_link" }] });
+});

@@ -1,5 +1,7 @@
 <script lang="ts">
   import type { CallMedia, Moderation, Participant, Role } from "@hubbub/client";
+  import { accessWords } from "../i18n/access-words";
+  import ConfirmWithLinks from "../moderation/ConfirmWithLinks.svelte";
   import { openSettings } from "../state/app/global-dialogs.svelte";
   import { useCalls, useConnection, usePage, usePeople, useRoomPart } from "../state/context";
   import { useAuthority } from "../state/use-authority";
@@ -61,7 +63,8 @@
     { role: "listener", testid: "person-role-listener" },
   ];
   const roleName = $derived({ host: t.roleHost, speaker: t.roleSpeaker, listener: t.roleListener });
-  let asking = $state<"remove" | "move" | "rename" | null>(null);
+  let asking = $state<"remove" | "move" | "rename" | "demote" | null>(null);
+  let withLinks = $state<ConfirmWithLinks>();
   let moderating = $state(false);
 
   // Each action closes last, because closing unsets `person`.
@@ -103,6 +106,15 @@
     void hostActions.moderate(person.id, action);
     onclose();
   }
+  /** In a permanent room, a host's links depend on their role. */
+  async function setRole(role: Role) {
+    if (person.role !== "host" || !roomInfo.settings) return hostActions.moderate(person.id, "role", role);
+    asking = "demote";
+    const question = accessWords(language.locale).demote(people.label(person), roleName[role]);
+    if (await withLinks?.ask(question, { users: [person.user], room: roomInfo.name, demoted: true }))
+      void hostActions.moderate(person.id, "role", role);
+    onclose();
+  }
 </script>
 
 {#snippet pin()}
@@ -123,7 +135,7 @@
           aria-pressed={person.role === role}
           data-testid={testid}
           disabled={role !== "listener" && !permissions.may("promote")}
-          onclick={() => person.role !== role && hostActions.moderate(person.id, "role", role)}
+          onclick={() => person.role !== role && setRole(role)}
         >
           {roleName[role]}
         </button>
@@ -185,11 +197,12 @@
   {/if}
 {/snippet}
 
+<ConfirmWithLinks bind:this={withLinks} />
 {#if asking === "move"}
   <MoveDialog {person} {onclose} />
 {:else if asking === "rename" && phone}
   <RenameCallerDialog {person} {phone} room={roomInfo.name} {onclose} />
-{:else if asking}
+{:else if asking === "remove"}
   <Confirm
     title={t.removeTitle(people.label(person))}
     text={t.removeText}
@@ -197,7 +210,7 @@
     onyes={() => hostActions.moderate(person.id, "remove")}
     {onclose}
   />
-{:else}
+{:else if !asking}
   <Popover
     {anchor}
     label={people.label(person)}

@@ -19,13 +19,8 @@
   const attempt = new FormRequest(() => language.t.account.problem);
   let own = $state.raw<OwnAccount>();
 
-  onMount(() => attempt.run(async () => (own = await connection.client!.accounts.own())));
-
-  function hasPassword() {
-    const others = { ...own! };
-    delete others.passwordless;
-    own = others;
-  }
+  const read = () => attempt.run(async () => (own = await connection.client!.accounts.own()));
+  onMount(read);
 </script>
 
 <FormError text={attempt.problem} />
@@ -37,7 +32,7 @@
       <Credentials
         account={home.account}
         passwordless={own.passwordless === true}
-        onpassword={hasPassword}
+        onpassword={read}
         passkeys={own.passkeys}
         onpasskeys={(passkeys) => (own = { ...own!, passkeys })}
       />
