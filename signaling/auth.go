@@ -113,7 +113,8 @@ func (a *Auth) invited(ctx context.Context, by credentials) (who identity.Identi
 	}
 	who, err := a.accounts.Authenticate(ctx, by.cookie, by.network)
 	if created, found := a.catalog.CreatedAt(t.Grants.Room); err == nil && found &&
-		t.Grants.Names(t.Grants.Room, created) && a.invitations.CheckInvitation(t.Grants, policy.Invite) == nil {
+		a.invitations.Opens(t.Grants, t.Grants.Room, created) &&
+		a.invitations.CheckInvitation(t.Grants, policy.Invite) == nil {
 		var added bool
 		if added, err = a.catalog.Redeem(ctx, who.User, t.Grants); added {
 			a.invitations.UseInvitation(t.Grants, t.Expires, who)

@@ -43,6 +43,8 @@ type Features struct {
 type Invitations interface {
 	// CheckInvitation returns a protocol error if one is revoked, or those behind it may not do an action now.
 	CheckInvitation(claims identity.Grants, action policy.Action) error
+	// Opens reports whether one is for the room that was created at some time, and not an earlier one of that name.
+	Opens(claims identity.Grants, room string, created time.Time) bool
 	// UseInvitation notes who has opened one, unless its room is ephemeral.
 	UseInvitation(claims identity.Grants, expires time.Time, by identity.Identity) (listed bool)
 }

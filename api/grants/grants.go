@@ -218,6 +218,13 @@ func (t *Table) CheckInvitation(claims identity.Grants, action policy.Action) er
 	return t.Check(OfInvitation(claims, time.Time{}), action)
 }
 
+// Opens reports whether claims are for a room that was created at some time. An invitation from before then is only if a
+// host has kept it since.
+func (t *Table) Opens(claims identity.Grants, room string, created time.Time) bool {
+	return claims.Names(room, created) ||
+		claims.Room == room && t.decisionAt(ref{room, claims.ID}).KeptAt > created.UnixMilli()
+}
+
 // Works reports whether a grant admits new bearers.
 func (t *Table) Works(g Grant) bool {
 	whole := g

@@ -54,10 +54,16 @@ func readRows(ctx context.Context, from storage.Reader, condition string, args .
 	return rows, nil
 }
 
-// HasUnlisted reports whether a room may have working invitations of an earlier release, which stored none.
+// HasUnlisted reports whether a room may have working invitations from an earlier release or its time as an ephemeral
+// room, neither of which stored them.
 func (t *Table) HasUnlisted(ctx context.Context, room string) (has bool, err error) {
 	return storage.One[bool](ctx, t.cfg.DB,
 		`SELECT EXISTS (SELECT 1 FROM grants WHERE room = $1 AND id = $2 AND revoked_at = 0)`, room, allInvitations)
+}
+
+// MarkUnlisted makes [Table.HasUnlisted] true for a new room, until all its invitations are revoked.
+func MarkUnlisted(ctx context.Context, q storage.Querier, room string) error {
+	return insert(ctx, q, Grant{Kind: Invitation, ID: allInvitations, Room: room}, "")
 }
 
 // counts are the rows that count against a new one.

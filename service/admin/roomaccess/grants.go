@@ -173,6 +173,9 @@ func (s *Service) adopt(ctx context.Context, c caller.Caller, in adoptParams) (c
 			}
 			adopted = append(adopted, all[i])
 		}
+		if err := s.dropClosedRooms(ctx, adopted); err != nil {
+			return nil, err
+		}
 		issuer := c.ActingFor(in.Room)
 		if err := s.cfg.Grants.Adopt(ctx, adopted, func(grants.Grant) policy.Issuer { return issuer }); err != nil {
 			return nil, err
@@ -182,6 +185,23 @@ func (s *Service) adopt(ctx context.Context, c caller.Caller, in adoptParams) (c
 		}
 		return struct{}{}, nil
 	}, nil
+}
+
+// dropClosedRooms takes the rooms that have shut out a sign-up link's issuer out of that link. An adoption for the server
+// or for another room would reopen them.
+func (s *Service) dropClosedRooms(ctx context.Context, adopted []grants.Grant) error {
+	if !slices.ContainsFunc(adopted, func(g grants.Grant) bool { return g.Kind == grants.SignUpLink }) {
+		return nil
+	}
+	all, err := s.cfg.Grants.All(ctx)
+	for _, g := range all {
+		if err == nil && g.Kind == grants.SignUpLink && s.cfg.Catalog.ExcludesModerators(g.Room) &&
+			!s.cfg.Grants.Works(g) &&
+			slices.ContainsFunc(adopted, func(a grants.Grant) bool { return a.ID == g.ID && a.Room != g.Room }) {
+			_, err = s.cfg.Grants.Revoke(ctx, g.Room, []string{g.ID})
+		}
+	}
+	return err
 }
 
 func (s *Service) mayAdopt(c caller.Caller, g grants.Grant) error {

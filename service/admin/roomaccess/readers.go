@@ -71,7 +71,8 @@ type accessResult struct {
 	Everyone string `json:"everyone,omitempty" enum:"accounts,guests"`
 	// The server has API keys, which read every room and can give any user a token for it.
 	Tokens bool `json:"tokens,omitempty"`
-	// Invitations of v0.1.0 or earlier may work without being listed, until all invitations are revoked.
+	// Invitations of v0.1.0 or earlier, or from before the room was persistent, may work without being listed, until all
+	// invitations are revoked.
 	Unlisted bool `json:"unlisted,omitempty"`
 	// Up to 200, in the order of the values of `reason`.
 	Readers []readerObject `json:"readers"`

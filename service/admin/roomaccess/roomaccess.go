@@ -34,6 +34,8 @@ type Access interface {
 type Catalog interface {
 	// IsPersistent reports whether it has a room.
 	IsPersistent(name string) bool
+	// ExcludesModerators reports whether server moderators have no rank in a room.
+	ExcludesModerators(name string) bool
 	// EachMember calls f for each role in a room: first users' own with who gave them, then those through a group.
 	EachMember(name string, f func(user, role, by, group string))
 	// MayChange charges a change to the rate limit, and returns an error if that is exceeded.

@@ -126,7 +126,8 @@ func (cs *Calls) endUnlessRejoined(c Call, user string) {
 	// A node of an earlier release reports neither seats nor calls.
 	seated := func(r reachResponse) bool { return r.Seated || r.Expected && r.Call == "" }
 	for range checks {
-		if task.Sleep(cs.ctx, DefaultLimits(cs.Grace).Lease/checks) != nil || cs.HasFinished(c.Room) || cs.isSeated(req) {
+		if task.Sleep(cs.ctx, DefaultLimits(cs.Grace).Lease/checks) != nil || cs.HasFinished(c.Room) ||
+			cs.isSeated(req) {
 			return
 		}
 		if _, found := cs.findUser(cs.ctx, req, seated); found {

@@ -31,7 +31,7 @@ func accessTo(name string, e *entry, v Viewer) policy.Admission {
 		own := e.people[v.User.ID]
 		door.Invited = member && own.Role != "" && !own.VisitOnly
 	default:
-		door.Invited = member || v.Grants.Admin || v.Grants.Names(name, e.CreatedAt)
+		door.Invited = member || v.Grants.Admin || e.isNamedBy(v.Grants)
 	}
 	return policy.Admit(door)
 }
@@ -44,6 +44,13 @@ func levelOfEnter(enter string) policy.Level {
 		return policy.Nobody
 	}
 	return policy.Everyone
+}
+
+func (e *entry) isNamedBy(claims identity.Grants) bool {
+	if claims.ID == "" || e.cfg == nil {
+		return claims.Names(e.Name, e.CreatedAt)
+	}
+	return e.cfg.Grants.Opens(claims, e.Name, e.CreatedAt)
 }
 
 func (e *entry) hasRevoked(who identity.Identity) bool {

@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"hubbub/api/caller"
+	"hubbub/api/grants"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
 	"hubbub/internal/policy"
@@ -188,10 +189,16 @@ func (r *Rooms) create(
 	if c.QuotaKey.Network.IsValid() {
 		made.Network = c.QuotaKey.Network.String()
 	}
+	hadInvitations := c.Seat.Room() == name && levelOfEnter(s.Enter) == policy.Everyone
 	var key int64
 	err := r.cfg.Storage.Write(ctx, func(q storage.Querier) (err error) {
 		if key, err = roomdb.Create(ctx, q, made, caller.PersonOf(c.Identity)); err != nil {
 			return err
+		}
+		if hadInvitations {
+			if err := grants.MarkUnlisted(ctx, q, name); err != nil {
+				return err
+			}
 		}
 		for _, about := range imported(earlier) {
 			if err := roomdb.Decide(

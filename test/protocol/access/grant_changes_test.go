@@ -64,10 +64,17 @@ func TestInvitationIsListedOnceItsRoomIsPersistent(t *testing.T) {
 		boss.must("join", garden)
 		gus := newUser(t, boss.at, "Gus", boss.must("invite", garden).field("token"))
 		gus.must("join", garden)
-		boss.must("make_room", object{"name": "garden"})
 		time.Sleep(spread)
-		listed := decode[struct{ Grants []grant }](t, boss.must("room_access", garden)).Grants
+		posts := boss.must("make_room", object{"name": "garden"}).field("room", "conversation")
+		time.Sleep(spread)
+		page := boss.must("room_access", garden)
+		listed := decode[struct{ Grants []grant }](t, page).Grants
 		require.Len(t, listed, 1)
+		require.Equal(t, "true", page.field("unlisted"), "there may be unused ones")
+
+		boss.must("change_room", object{"room": "garden", "enter": "invited", "keepGrants": []string{listed[0].ID}})
+		newUser(t, boss.at, "Hal", gus.token).must("posts", object{"conversation": posts})
+		require.Empty(t, boss.must("room_access", garden).field("unlisted"))
 
 		boss.must("revoke_grants", object{"room": "garden", "grants": []string{listed[0].ID}})
 		gus.session.WantClosed(client.CloseRemoved)
@@ -112,5 +119,16 @@ func TestServerInviteIsListedAsSuspendedOnlyIfItAdmitsNobody(t *testing.T) {
 		time.Sleep(spread)
 		d.boss.must("make_room", object{"name": tea})
 		wantSuspended("fay", true)
+	})
+}
+
+func TestAdoptingAServerInviteReopensNoRoom(t *testing.T) {
+	testDen(t, func(t *testing.T, d *den) {
+		mod := newAccount(t, d.at, "mod", "")
+		d.boss.must("change_person", object{"user": mod.id, "role": "moderator"})
+		made := mod.must("make_link", object{"kind": "invite", "rooms": []string{tea}})
+		d.host.must("change_room", object{"room": tea, "excludeModerators": true})
+		d.boss.must("adopt_grants", object{"grants": []string{made.field("id")}})
+		require.False(t, d.reads(newAccount(t, d.at, "eve", made.field("secret"))))
 	})
 }

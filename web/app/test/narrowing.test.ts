@@ -68,3 +68,14 @@ test("a removal goes on after a refusal, and names who remains on any page", asy
   expect(await removeReaders(rooms, "den", chosen)).toEqual([user("refused"), user("grouped")]);
   expect(removed).toEqual(["member", "grouped"]);
 });
+
+test("an invitation whose creator loses access is kept by taking it over", () => {
+  const grants = ["member", "outsider"].map((by) => ({ id: by, by, kind: "invitation" as const, uses: 0 }));
+  const ending = endingGrants(
+    { readers, grants, total: 0, names: {} },
+    undefined,
+    { enter: "link" },
+    { enter: "invited" },
+  );
+  expect(ending.map(({ adopt }) => adopt)).toEqual([false, true]);
+});

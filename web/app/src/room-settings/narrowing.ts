@@ -46,8 +46,13 @@ export function endingGrants(access: RoomAccess, viewer: Account | undefined, fr
     !losesRights(access, viewer?.id, to) &&
     (kind !== "pin" || !narrows(from, to)) &&
     (kind !== "sign_up_link" || viewer?.role !== "member");
+  const members = new Set(
+    access.readers.filter(({ reason }) => ["role", "group", "rank"].includes(reason)).map(({ user }) => user.id),
+  );
+  const losesCreator = ({ kind, by }: AccessGrant) =>
+    kind === "invitation" && narrows(from, to) && to.enter === "invited" && by !== undefined && !members.has(by);
   return access.grants
-    .map((grant) => ({ ...grant, adopt: losesRights(access, grant.by, to) }))
+    .map((grant) => ({ ...grant, adopt: losesRights(access, grant.by, to) || losesCreator(grant) }))
     .filter((grant) => (grant.adopt ? mayAdopt(grant) : isRevoked(grant)));
 }
 

@@ -1917,8 +1917,8 @@ export interface RoomAccess {
   /** The server has API keys, which read every room and can give any user a token for it. */
   readonly tokens?: true;
   /**
-   * Invitations of v0.1.0 or earlier may work without being listed, until all invitations are
-   * revoked.
+   * Invitations of v0.1.0 or earlier, or from before the room was persistent, may work without
+   * being listed, until all invitations are revoked.
    */
   readonly unlisted?: true;
   /** Up to 200, in the order of the values of `reason`. */

@@ -11,7 +11,7 @@ export const access = {
       "The people below, and anyone with one of these links or an unlisted invite, can read this room or listen.",
   },
   unlisted:
-    "Invites from before v0.2.0 or from the command line may still work, and aren’t listed until their next use. To end them, choose “Revoke all guest invites”.",
+    "Older invites and those from the command line may still work, and aren’t listed until their next use. To end them, choose “Revoke all guest invites”.",
   tokens: "Whoever runs the server can also let people in with an API key.",
   ways: "Invites and links",
   noWays: "No invites or links.",
