@@ -65,7 +65,7 @@ test("a removal goes on after a refusal, and names who remains on any page", asy
     disconnect: () => Promise.resolve(),
   };
   const chosen = ["refused", "member", "grouped"].map((id): RoomReader => ({ user: user(id), reason: "role" }));
-  expect(await removeReaders(rooms, "den", chosen)).toEqual([user("refused"), user("grouped")]);
+  expect(await removeReaders(rooms, "den", { removed: chosen })).toEqual([user("refused"), user("grouped")]);
   expect(removed).toEqual(["member", "grouped"]);
 });
 
@@ -78,4 +78,11 @@ test("an invitation whose creator loses access is kept by taking it over", () =>
     { enter: "invited" },
   );
   expect(ending.map(({ adopt }) => adopt)).toEqual([false, true]);
+});
+
+test("somebody who has come while the host was choosing is named", async () => {
+  const done = () => Promise.resolve();
+  const access = () => Promise.resolve({ readers, total: readers.length, grants: [], names: {} });
+  const choice = { removed: [], before: new Set(["added moderator"]) };
+  expect(await removeReaders({ access, setRole: done, disconnect: done }, "den", choice)).toEqual([user("member")]);
 });

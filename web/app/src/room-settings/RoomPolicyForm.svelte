@@ -93,7 +93,7 @@
       });
     };
     if (!(await edits.save(() => attempt.run(change)))) return;
-    const remaining = await removeReaders(connection.client!.lastingRooms, from.name, choice.removed);
+    const remaining = await removeReaders(connection.client!.lastingRooms, from.name, choice);
     if (remaining.length === 0) toasts.show(t.saved);
     else attempt.problem = accessWords(language.locale).notRemoved(remaining.map(({ name }) => name));
   }
@@ -114,10 +114,12 @@
     );
     const losesAccess = locksOut(access, home.account, room, to);
     if (!endsLinks && !losesAccess && stay.length === 0) return nothing;
-    return new Promise<Choice | undefined>(
+    const choice = await new Promise<Choice | undefined>(
       (onanswer) =>
         (narrowing = { room: from, to, ending, stay: stay.slice(0, maxListed), partial, losesAccess, onanswer }),
     ).finally(() => (narrowing = undefined));
+    const before = new Set([...people, ...access.readers.map(({ user }) => user)].map(({ id }) => id));
+    return choice && to.enter === "invited" ? { ...choice, before } : choice;
   }
 
   function confirmRetention(days: number): Promise<boolean> {

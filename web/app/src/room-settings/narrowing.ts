@@ -22,6 +22,8 @@ export type EndingGrant = AccessGrant & { readonly adopt: boolean };
 export interface Choice {
   readonly kept: readonly EndingGrant[];
   readonly removed: readonly RoomReader[];
+  /** The IDs of the readers and participants before the host was asked, if the room becomes private. */
+  readonly before?: ReadonlySet<string> | undefined;
 }
 
 const levels = ["link", "members", "invited"];
@@ -96,13 +98,16 @@ export async function readAccess(rooms: Pick<LastingRooms, "access">, room: stri
   return { ...first, readers: [...new Map(readers.map((reader) => [reader.user.id, reader])).values()] };
 }
 
-/** Takes the readers' own roles, and puts them out of voice. Resolves to those who may still have access. */
+/**
+ * Takes the readers' own roles, and puts them out of voice. Resolves to those who may still have access, and to those who
+ * have come while the host was choosing.
+ */
 export async function removeReaders(
   rooms: Pick<LastingRooms, "setRole" | "disconnect" | "access">,
   room: string,
-  readers: readonly RoomReader[],
+  { removed: readers, before }: Omit<Choice, "kept">,
 ): Promise<User[]> {
-  if (readers.length === 0) return [];
+  if (readers.length === 0 && !before) return [];
   const remaining = new Set<string>();
   for (const { user, reason } of readers) {
     const removal = reason === "role" ? rooms.setRole(room, user.id, null) : rooms.disconnect(room, user.id);
@@ -113,5 +118,8 @@ export async function removeReaders(
   }
   const after = await readAccess(rooms, room).catch(() => undefined);
   for (const { user, reason } of after?.readers ?? []) if (reason === "group") remaining.add(user.id);
-  return readers.map(({ user }) => user).filter(({ id }) => !after || remaining.has(id));
+  const late = after?.readers.filter(
+    ({ user, reason }) => before?.has(user.id) === false && (reason === "role" || reason === "present"),
+  );
+  return [...readers.filter(({ user }) => !after || remaining.has(user.id)), ...(late ?? [])].map(({ user }) => user);
 }
