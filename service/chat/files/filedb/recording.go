@@ -118,6 +118,17 @@ func (s *Store) StoreRecording(
 	return s.Complete(ctx, u, content, nil)
 }
 
+// countBlobs returns how many consecutive blobs the store has for a file.
+func (s *Store) countBlobs(ctx context.Context, id string) int {
+	for n := 0; ; n++ {
+		content, err := s.Blobs.Get(ctx, key(id, n+1), 0)
+		if err != nil { // a bucket that may not be listed responds 403 for a missing key
+			return n
+		}
+		_ = content.Close() // nothing was read
+	}
+}
+
 func (s *Store) beginRecording(
 	ctx context.Context, u Upload, conversation int64, settle func(storage.Querier) error,
 ) error {
@@ -125,6 +136,9 @@ func (s *Store) beginRecording(
 	if err != nil {
 		return err
 	}
+	// A restored backup can hold a recording that was finished later. Undoing the restore needs that file, so it is
+	// neither overwritten nor tidied up, and is deleted with this one.
+	earlier := s.countBlobs(ctx, u.ID)
 	space := u.Length + overhead
 	err = s.DB.Write(ctx, func(q storage.Querier) error {
 		if _, _, err := count(ctx, q, u.QuotaKey, space); err != nil {
@@ -135,8 +149,8 @@ func (s *Store) beginRecording(
 		}
 		_, err := q.ExecContext(
 			ctx,
-			`INSERT INTO files (id, owner, holder, space, length, metadata, details, expires_at, recorded)
-			VALUES ($1, $2, $3, $4, $5, '', $6, $7, $8)`,
+			`INSERT INTO files (id, owner, holder, space, length, metadata, details, expires_at, recorded, blobs, tidy)
+			VALUES ($1, $2, $3, $4, $5, '', $6, $7, $8, $9, $10)`,
 			u.ID,
 			u.Owner,
 			u.QuotaKey,
@@ -145,6 +159,8 @@ func (s *Store) beginRecording(
 			string(details),
 			millis(time.Now().Add(unattachedTTL)),
 			conversation,
+			earlier,
+			min(earlier, 1),
 		)
 		return err
 	})

@@ -112,7 +112,8 @@ func (s *Store) sweepLeftovers(ctx context.Context) error {
 func (s *Store) deleteParts(ctx context.Context, id string) error {
 	var blobs, content, preview int
 	err := s.DB.Read(ctx, func(q storage.Querier) error {
-		return q.QueryRowContext(ctx, `SELECT blobs, content, preview FROM files WHERE id = $1 AND content > 0`, id).
+		return q.QueryRowContext(ctx, `SELECT blobs, content, preview FROM files
+			WHERE id = $1 AND content > 0 AND (tidy = 0 OR recorded = 0)`, id).
 			Scan(&blobs, &content, &preview)
 	})
 	if errors.Is(err, sql.ErrNoRows) {
