@@ -102,6 +102,11 @@ test("making a room private names who stays, and removes those unticked", async 
   await expect(ada.get("toast")).toHaveText("Saved.");
   await ada.get("room-readers").click();
   await expect(ada.get("reader")).toHaveCount(1);
+
+  await ada.get("room-access").click();
+  await ada.get("room-enter-link").check();
+  await ada.get("save-room").click();
+  await expect(ada.page.getByRole("alertdialog")).toContainText("earlier messages");
 });
 
 test("a host removes a moderator from a room that keeps moderators out", async ({ person, server }) => {

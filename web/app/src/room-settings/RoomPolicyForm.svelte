@@ -80,6 +80,8 @@
     const [from, { changes }] = [saved, edits];
     const to = { ...from, ...changes };
     if (shortensRetention(from.keep, to.keep) && !(await confirmRetention(to.keep))) return;
+    if (from.enter === "invited" && to.enter !== "invited" && !(await confirm(accessWords(language.locale).open)))
+      return;
     const choice = await confirmNarrowing(from, to);
     if (!choice) return;
     const change = async () => {

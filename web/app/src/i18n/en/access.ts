@@ -5,7 +5,7 @@ export const access = {
   title: "Access",
   summary: {
     guests: "Anyone with this room’s address can read it and listen, even without an account.",
-    accounts: "Everyone with an account can read this room and listen, and so can the guests below.",
+    accounts: "Everyone with an account can read this room and listen, and so can anyone with one of these links.",
     listed: "Only the people below, and anyone with one of these links, can read this room or listen.",
     unlisted:
       "The people below, and anyone with one of these links or an unlisted invite, can read this room or listen.",
@@ -61,6 +61,11 @@ export const access = {
   excludeHint: "They’ll need to be added like other members. Owners always have access.",
   keep: "Links to keep",
   all: "Select all",
+  open: {
+    title: "Open this private room?",
+    text: "Everyone who can join will also see its earlier messages and files.",
+    yes: "Open room",
+  },
   narrowTitle: (room: string) => `Limit who can join ${room}?`,
   narrowText:
     "Earlier invites and links stop working, except those that you keep. Guests who came by an invite stay only if you keep it, even those in voice. A dial-in PIN is replaced.",
