@@ -78,8 +78,11 @@ func (d *Doctor) checkBackups(ctx context.Context, r *result) error {
 	}
 	if len(backups) == 0 {
 		if repository, err := backup.OpenRepository(d.Settings.Backups.Folder); err == nil && repository.Absent() {
-			r.warn("backups_absent", "The folder for backups does not exist.",
-				"Check that its disk is mounted, and restart the server.", where)
+			advice := "Check that its disk is mounted, and restart the server."
+			if d.starting {
+				advice = "That is normal before the first backup. Otherwise, check that its disk is mounted."
+			}
+			r.warn("backups_absent", "The folder for backups does not exist.", advice, where)
 		} else if failure == "" && !d.starting {
 			r.warn("backups_none", "There is no backup yet.",
 				"A running server makes the first within minutes. If it does not, its log says why.", where)
