@@ -195,6 +195,9 @@ func (r *Router) detach(s *subscriber) {
 // SetBitrateCap sets the maximum bitrate per audio source in kbit/s; 0 means unlimited.
 func (r *Router) SetBitrateCap(kbit int) { r.audioFanout.SetBitrateCap(kbit) }
 
+// SetPublic says whether the room has a working listen link; see [video.Fanout.SetPublic].
+func (r *Router) SetPublic(public bool) { r.videoFanout.SetPublic(public) }
+
 // Speakers returns the IDs of the participants, local or relayed, with voice activity within the given time.
 func (r *Router) Speakers(within time.Duration) (speaking []string) {
 	r.mu.Lock()

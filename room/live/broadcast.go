@@ -118,6 +118,7 @@ func (r *liveRoom) syncBroadcast() {
 		return
 	}
 	r.blockStreams()
+	r.router.SetPublic(r.replica.Room().Broadcast().Status().Public)
 	b := &r.broadcasting
 	if b.audience == nil && b.pending == nil && len(r.replica.Room().Broadcast().Listeners) == 0 {
 		return

@@ -27,6 +27,9 @@ type Fanout struct {
 
 	reviewedAt atomic.Int64 // see Tick
 
+	public   atomic.Bool
+	openings atomic.Uint64 // how often the room has become public
+
 	mu   sync.Mutex
 	live []*track.Track // screens, oldest first; then cameras, those of the most recent speakers first
 }
@@ -36,6 +39,13 @@ func NewFanout() *Fanout {
 	a := &Fanout{}
 	a.sinks.Store(new([]Sink))
 	return a
+}
+
+// SetPublic says whether the room has a working listen link. Video from before it had one is not replayed afterwards.
+func (a *Fanout) SetPublic(public bool) {
+	if was := a.public.Swap(public); public && !was {
+		a.openings.Add(1)
+	}
 }
 
 // Distribute delivers a packet to all sinks and consumes the caller's only reference. The packet's track must be in the

@@ -21,12 +21,17 @@ type gop struct {
 	mu      sync.Mutex
 	number  uint64 // changes whenever packets is emptied
 	packets []*Packet
+	opening uint64 // [Fanout.openings] when they arrived
 }
 
 // add caches a packet and marks it with its group.
-func (g *gop) add(p *Packet) {
+func (g *gop) add(p *Packet, in *Fanout) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
+	if opening := in.openings.Load(); opening != g.opening {
+		g.opening = opening
+		g.empty()
+	}
 	switch starts := p.Info.Keyframe && !p.Late; {
 	case starts && (len(g.packets) == 0 || g.packets[0].Timestamp != p.Timestamp || g.packets[0].Source != p.Source):
 		g.empty()

@@ -245,7 +245,7 @@ func (t *stream) buildPacket(
 	p.Track, p.Sender, p.Layer = c, t.source.receiver.client.Client, t.layer
 	p.Orientation, p.Oriented = h.Orientation, h.Oriented
 	if t.gop != nil {
-		t.gop.add(p)
+		t.gop.add(p, t.source.receiver.client.Fanout)
 	}
 	return p, metrics.None
 }

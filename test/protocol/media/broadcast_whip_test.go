@@ -93,6 +93,22 @@ func TestLateViewerStartsAtCachedKeyframe(t *testing.T) {
 	}
 }
 
+func TestVideoFromBeforeAResumeIsNotReplayed(t *testing.T) {
+	s := newBroadcastStudio(t, "")
+	token := setLink(s.host, true)
+	early := play(t, s.Endpoint, token)
+	publishLikeOBS(t, s.Endpoint, streamKey(s.host).Token, "actpass")
+	wait.Until(t, "video", func() bool { return len(early.videoPackets()) > 25 })
+	pauseLink(s.host, true)
+	wantBroadcastStatus(s.host, client.BroadcastStatus{})
+	pauseLink(s.host, false)
+
+	late := play(t, s.Endpoint, token)
+	late.ear.want(t, 1000)
+	hearing(s, "bea").want(t, 1000) // time for a replay to begin
+	require.Empty(t, late.videoPackets(), "the encoder has sent no keyframe since")
+}
+
 func TestViewersFollowSpeakerAndScreen(t *testing.T) {
 	s := newBroadcastStudio(t, "")
 	viewer := play(t, s.Endpoint, setLink(s.host, true))
