@@ -219,7 +219,8 @@ func (r *restoreCommand) restore(ctx context.Context, srv *locate.Server, stdout
 	case srv.Service:
 		summary += "Run `systemctl start hubbub` to use it."
 	default:
-		summary += "Start the server with --data=" + srv.Folder + " to use it."
+		summary += "To use it, start the server with its usual settings and --data=" + srv.Folder +
+			". Without those settings, it admits anyone who can reach it."
 	}
 	fmt.Fprintln(stdout, summary)
 	fmt.Fprintln(stdout, "Repeat any account deletions, bans and revocations that came after the backup.")

@@ -43,7 +43,7 @@ type Server struct {
 	RedirectListen string       `group:"Network" placeholder:"HOST:PORT" default:":80" help:"Listen address for the HTTP to HTTPS redirect with --domain. Disable it with none, or an empty value in a flag or the config file."`
 
 	AllowGuests   bool              `group:"Access control" help:"Allow guests even on a non-loopback address or when API keys are set."`
-	APIKey        []identity.APIKey `group:"Access control" name:"api-key" placeholder:"ID:SECRET" unset:"none (guest mode)" help:"API key for verifying access tokens, as ID:SECRET. The secret needs at least 32 bytes: generate one with openssl rand -hex 32. Repeatable."`
+	APIKey        []identity.APIKey `group:"Access control" name:"api-key" placeholder:"ID:SECRET" unset:"none" help:"API key for verifying access tokens, as ID:SECRET. The secret needs at least 32 bytes: generate one with openssl rand -hex 32. Repeatable."`
 	TokenAudience []string          `group:"Access control" placeholder:"NAME" unset:"not checked" help:"Accepted aud claim of access tokens, for keys shared with other services. Tokens addressed only to other audiences are rejected. Repeatable."`
 	Origin        []originPattern   `group:"Access control" placeholder:"URL" unset:"none" help:"Origin allowed to connect cross-origin (CORS and WebSocket), such as https://example.org. https://*.example.org matches subdomains and * any origin. Its hostname is also accepted in the Host header. Repeatable."`
 	FrameOrigin   []frameAncestor   `group:"Access control" placeholder:"URL" unset:"none" help:"Origin allowed to embed the web app in an iframe. Same syntax as --origin."`
