@@ -104,9 +104,10 @@ test("making a room private names who stays, and removes those unticked", async 
   await expect(ada.get("reader")).toHaveCount(1);
 
   await ada.get("room-access").click();
+  await expect(ada.get("room-enter-invited")).toBeChecked(); // a reopened form follows the room list
   await ada.get("room-enter-link").check();
   await ada.get("save-room").click();
-  await expect(ada.page.getByRole("alertdialog")).toContainText("earlier messages");
+  await expect(ada.get("confirm-dialog")).toContainText("earlier messages");
 });
 
 test("a host removes a moderator from a room that keeps moderators out", async ({ person, server }) => {
