@@ -44,6 +44,7 @@ type Grant struct {
 	// Room is "" for a sign-up link as such. The link is also a grant of each room that it adds accounts to.
 	Room      string
 	Name      string // of a stream key
+	Paused    bool   // a listen link that plays nothing until a host resumes it
 	Issuer    policy.Issuer
 	CreatedAt int64
 	Expires   int64

@@ -99,6 +99,8 @@ type Object struct {
 	Uses int `json:"uses"`
 	// It admits nobody new, because `by` could not create it now or has a new password. See `adopt_grants`.
 	Suspended bool `json:"suspended,omitempty"`
+	// A listen link that plays nothing until a host resumes it.
+	Paused bool `json:"paused,omitempty"`
 }
 
 // Describe returns grants as clients see them.
@@ -109,6 +111,7 @@ func (t *Table) Describe(all []Grant) []Object {
 		objects[i] = Object{
 			ID: g.ID, Kind: string(g.Kind), Room: g.Room, Title: title, Name: g.Name, By: t.IssuerOf(g).User,
 			CreatedAt: g.CreatedAt, Expires: g.Expires, LastUse: g.LastUse, Uses: g.Uses, Suspended: !t.Works(g),
+			Paused: g.Paused,
 		}
 	}
 	return objects

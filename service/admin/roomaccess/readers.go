@@ -57,6 +57,8 @@ type readerObject struct {
 	By string `json:"by,omitempty"`
 	// The ID of the grant that they came by. It may have ended since.
 	Grant string `json:"grant,omitempty"`
+	// The room's creator, whose host role only server moderators can take. Absent if the caller is one.
+	Protected bool `json:"protected,omitempty"`
 }
 
 type accessParams struct {
@@ -80,13 +82,15 @@ type accessResult struct {
 	Total int `json:"total"`
 	// Newest first, on the first page only.
 	Grants []grants.Object `json:"grants"`
+	// Up to 1,000 users who are in voice, on the first page only. They stay when the room admits fewer people.
+	Participants []identity.User `json:"participants,omitempty"`
 	// The names of the users in `by`, by ID.
 	Names map[string]string `json:"names"`
 }
 
 // roomAccess lists everybody who can read or hear a persistent room and why, and every way into it. The access policy
 // decides each entry. It is for the room's hosts and server moderators.
-func (s *Service) roomAccess(ctx context.Context, _ caller.Caller, in accessParams) (caller.Continuation, error) {
+func (s *Service) roomAccess(ctx context.Context, c caller.Caller, in accessParams) (caller.Continuation, error) {
 	if in.Offset < 0 {
 		return nil, wire.Invalid("offset is %d, must be at least 0", in.Offset)
 	}
@@ -103,16 +107,21 @@ func (s *Service) roomAccess(ctx context.Context, _ caller.Caller, in accessPara
 		if result.Unlisted, err = s.cfg.Grants.HasUnlisted(ctx, in.Room); err != nil {
 			return nil, err
 		}
-		readers, err := s.readersOf(ctx, in.Room, result.Everyone, ways)
+		inside := s.participantsOf(ctx, in.Room)
+		readers, err := s.readersOf(ctx, in.Room, ways, s.connected(ctx, in.Room, result.Everyone, inside))
 		if err != nil {
 			return nil, err
 		}
 		if in.Offset > 0 {
-			ways = nil
+			ways, inside = nil, nil
 		}
 		result.Total, result.Grants = len(readers), s.cfg.Grants.Describe(ways)
+		result.Participants = inside[:min(maxListed, len(inside))]
 		readers = readers[min(in.Offset, len(readers)):]
 		result.Readers = append([]readerObject{}, readers[:min(readersPerPage, len(readers))]...)
+		for i, r := range result.Readers {
+			result.Readers[i].Protected = r.Reason == byRole && s.cfg.Catalog.CheckAmongHosts(c, in.Room, r.User.ID, "") != nil
+		}
 		result.Names, err = s.name(ctx, result.Readers, result.Grants)
 		return result, err
 	}, s.require(in.Room)
@@ -148,8 +157,10 @@ func (s *Service) everyoneIn(name string) string {
 	return ""
 }
 
-// readersOf puts everybody who might have access to the policy.
-func (s *Service) readersOf(ctx context.Context, name, everyone string, ways []grants.Grant) ([]readerObject, error) {
+// readersOf puts everybody who might have access to the policy, and adds those who are connected.
+func (s *Service) readersOf(
+	ctx context.Context, name string, ways []grants.Grant, connected []readerObject,
+) ([]readerObject, error) {
 	staff, err := s.cfg.StaffAndBots(ctx)
 	if err != nil {
 		return nil, err
@@ -197,7 +208,7 @@ func (s *Service) readersOf(ctx context.Context, name, everyone string, ways []g
 			consider(guestBy(g, u.ID), readerObject{Reason: byLink, Grant: g.ID})
 		}
 	}
-	for _, r := range s.connected(ctx, name, everyone) {
+	for _, r := range connected {
 		known := cmp.Or(found[r.User.ID], r)
 		known.User = r.User // a session has the newest name
 		found[r.User.ID] = known
@@ -210,14 +221,22 @@ func (s *Service) readersOf(ctx context.Context, name, everyone string, ways []g
 
 var rankNames = map[policy.Rank]string{policy.Moderator: "moderator", policy.Owner: "owner"}
 
+func (s *Service) participantsOf(ctx context.Context, name string) []identity.User {
+	roster, _ := s.cfg.Roster(ctx, name)
+	users := make([]identity.User, len(roster))
+	for i, u := range roster {
+		users[i] = identity.User{ID: u.ID, Name: u.Name}
+	}
+	return users
+}
+
 // connected lists the readers of whom only their session knows, unless everyone covers them.
-func (s *Service) connected(ctx context.Context, name, everyone string) []readerObject {
+func (s *Service) connected(ctx context.Context, name, everyone string, inside []identity.User) []readerObject {
 	if everyone == "guests" {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, rpcTimeout)
 	defer cancel()
-	inside, _ := s.cfg.Roster(ctx, name)
 	all := slices.Concat(
 		append(rpc.CallAll[[]readerObject](ctx, s.cfg.Hub.Nodes, kindBearers, name), s.localBearers(name))...)
 	for _, u := range s.cfg.Listeners(ctx, name) {
@@ -227,7 +246,7 @@ func (s *Service) connected(ctx context.Context, name, everyone string) []reader
 	}
 	for _, u := range inside {
 		if account, _ := s.cfg.Account(u.ID); everyone == "" || account.Rank == 0 {
-			all = append(all, readerObject{User: identity.User{ID: u.ID, Name: u.Name}, Reason: asPresent})
+			all = append(all, readerObject{User: u, Reason: asPresent})
 		}
 	}
 	return all

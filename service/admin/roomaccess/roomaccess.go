@@ -38,6 +38,8 @@ type Catalog interface {
 	ExcludesModerators(name string) bool
 	// EachMember calls f for each role in a room: first users' own with who gave them, then those through a group.
 	EachMember(name string, f func(user, role, by, group string))
+	// CheckAmongHosts returns an error if giving a user a role, or none, is more than one host may do to another.
+	CheckAmongHosts(c caller.Caller, name, user, role string) error
 	// MayChange charges a change to the rate limit, and returns an error if that is exceeded.
 	MayChange(name string, by quota.Key) error
 	// Log adds an entry to a room's log in the background.

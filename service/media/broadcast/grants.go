@@ -15,6 +15,7 @@ func grantOf(k room.BroadcastKey, name string) grants.Grant {
 		ID:        k.ID,
 		Room:      name,
 		Name:      k.Name,
+		Paused:    k.Paused,
 		Issuer:    k.Issuer,
 		CreatedAt: k.CreatedAt.UnixMilli(),
 	}

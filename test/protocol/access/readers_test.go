@@ -20,12 +20,14 @@ type accessPage struct {
 	Readers  []reader
 	Grants   []grant
 	Names    map[string]string
+
+	Participants []struct{ ID string }
 }
 
 type reader struct {
 	User                                 struct{ ID, Name string }
 	Reason, Role, Rank, Group, By, Grant string
-	Bot, Inactive                        bool
+	Bot, Inactive, Protected             bool
 }
 
 type grant struct {
@@ -64,6 +66,34 @@ func (p accessPage) working(kind string) (ids []string) {
 		}
 	}
 	return ids
+}
+
+func TestAccessPageNamesParticipantsWhomEveryoneCovers(t *testing.T) {
+	testDen(t, func(t *testing.T, d *den) {
+		member := newAccount(t, d.at, "member", "")
+		for _, enter := range []string{"link", "members"} {
+			d.boss.must("change_room", object{"room": tea, "enter": enter})
+			member.must("join", object{"room": tea})
+			require.Equal(t, []struct{ ID string }{{member.id}}, d.boss.accessPage().Participants, enter)
+			member.must("leave", nil)
+			require.Empty(t, d.boss.accessPage().Participants, enter)
+		}
+	})
+}
+
+func TestAccessPageMarksACreatorWhomTheCallerCannotRemove(t *testing.T) {
+	testDen(t, func(t *testing.T, d *den) {
+		other := newAccount(t, d.at, "other", "")
+		d.host.must("make_room", object{"name": "nook", "enter": "invited", "protectCreator": true})
+		d.host.must("set_room_role", object{"room": "nook", "user": other.id, "role": "host"})
+		for _, viewer := range []*user{other, d.boss} {
+			page := decode[accessPage](t, viewer.must("room_access", object{"room": "nook"}))
+			removal := viewer.call("set_room_role", object{"room": "nook", "user": d.host.id, "role": nil})
+			require.Equal(t, viewer == other, page.reader(d.host).Protected, viewer.name)
+			require.Equal(t, viewer != other, removal.ok(), viewer.name)
+			require.False(t, page.reader(other).Protected, viewer.name)
+		}
+	})
 }
 
 // readership is a community in which anything may happen to the ways into its room.

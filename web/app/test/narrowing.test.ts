@@ -25,7 +25,8 @@ test.each<[Entry, Entry, string[]]>([
   [{ enter: "link" }, closed, ["member", "owner", "added moderator", "caller"]],
   [{ enter: "invited" }, closed, ["added moderator"]],
 ])("who stays from %j to %j", (from, to, expected) => {
-  const stay = staying(access, [user("caller"), user("member"), user("guest"), user("moderator")], from, to);
+  const participants = ["caller", "member", "guest", "moderator"].map(user);
+  const stay = staying({ ...access, participants }, from, to);
   expect(stay.map((reader) => reader.user.id)).toEqual(expected);
 });
 

@@ -38,7 +38,7 @@
 
 <Row
   {title}
-  badge={grant.suspended ? t.suspended : undefined}
+  badge={grant.suspended ? t.suspended : grant.paused ? t.paused : undefined}
   line={grant.suspended ? `${line} · ${t.suspendedHint}` : line}
   {...data}
 >

@@ -12,7 +12,7 @@
     to: Entry;
     ending: readonly EndingGrant[];
     stay: readonly RoomReader[];
-    /** The room has more readers or participants than are known here. */
+    /** The room has more readers than are listed here. */
     partial: boolean;
     /** The change keeps the user out too. */
     losesAccess: boolean;
@@ -29,10 +29,10 @@
   let removed = $state.raw<RoomReader[]>([]);
 
   /** Judges by the ranks after the change, which is when the removal happens. */
-  function isRemovable({ reason, rank }: RoomReader): boolean {
+  function isRemovable({ reason, rank, protected: isProtected }: RoomReader): boolean {
     const manages = !excludes(to) || room.role === "host" || home.account?.role === "owner";
     const hasRank = rank === "owner" || (rank === "moderator" && !excludes(to));
-    return manages && !hasRank && (reason === "role" || reason === "present");
+    return manages && !hasRank && !isProtected && (reason === "role" || reason === "present");
   }
 </script>
 

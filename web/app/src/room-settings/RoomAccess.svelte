@@ -75,7 +75,8 @@
   }
 
   /** Whether taking a user's own role, or putting them out of the room, ends their access. */
-  const isRemovable = ({ reason, user, rank }: RoomReader) =>
+  const isRemovable = ({ reason, user, rank, protected: isProtected }: RoomReader) =>
+    !isProtected &&
     (reason === "present" ||
       reason === "link" ||
       (reason === "role" && !access?.everyone && (!rank || (rank === "moderator" && room.excludeModerators)))) &&

@@ -78,7 +78,11 @@
     ),
   );
   const enters = $derived(
-    offered.map((value) => ({ value, ...t.enters[closed && value === "link" ? "here" : value] })),
+    offered.map((value) => ({
+      value,
+      ...t.enters[closed && value === "link" ? "here" : value],
+      ...(value === "invited" && terms.excludeModerators && { hint: accessWords(language.locale).withoutModerators }),
+    })),
   );
   const retentionPresets = [-1, 365, 30, 7, 0];
   /** A room can only shorten the server's period. */

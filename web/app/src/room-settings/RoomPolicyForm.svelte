@@ -107,21 +107,21 @@
     let access!: RoomAccess;
     if (!(await attempt.run(async () => (access = await readAccess(connection.client!.lastingRooms, room.name)))))
       return undefined;
-    const { people = [], participants = 0 } = home.rooms.get(room.name) ?? {};
-    const stay = staying(access, people, from, to).filter(({ user }) => user.id !== home.account?.id);
+    const stay = staying(access, from, to).filter(({ user }) => user.id !== home.account?.id);
     const ending = endingGrants(access, home.account, from, to);
-    const partial = stay.length > maxListed || participants > people.length;
+    const partial = stay.length > maxListed;
     const endsLinks = access.grants.some(
       (grant) => (narrows(from, to) && grant.kind !== "stream_key") || losesRights(access, grant.by, to),
     );
     const losesAccess = locksOut(access, home.account, room, to);
-    if (!endsLinks && !losesAccess && stay.length === 0) return nothing;
+    const known = [...(access.participants ?? []), ...access.readers.map(({ user }) => user)];
+    const before = to.enter === "invited" ? new Set(known.map(({ id }) => id)) : undefined;
+    if (!endsLinks && !losesAccess && stay.length === 0) return { ...nothing, before };
     const choice = await new Promise<Choice | undefined>(
       (onanswer) =>
         (narrowing = { room: from, to, ending, stay: stay.slice(0, maxListed), partial, losesAccess, onanswer }),
     ).finally(() => (narrowing = undefined));
-    const before = new Set([...people, ...access.readers.map(({ user }) => user)].map(({ id }) => id));
-    return choice && to.enter === "invited" ? { ...choice, before } : choice;
+    return choice && { ...choice, before };
   }
 
   function confirmRetention(days: number): Promise<boolean> {

@@ -60,15 +60,14 @@ export function endingGrants(access: RoomAccess, viewer: Account | undefined, fr
 
 /**
  * Who can still read or hear a room that becomes private; if it only begins to exclude moderators, which of those.
- * `inVoice` adds the participants, whom `room_access` omits while the room admits everybody. Guests who came by
- * an invitation are left out, since they stay exactly if it is kept.
+ * Guests who came by an invitation are left out, since they stay exactly if it is kept.
  */
-export function staying({ readers }: RoomAccess, inVoice: readonly User[], from: Entry, to: Entry): RoomReader[] {
+export function staying({ readers, participants = [] }: RoomAccess, from: Entry, to: Entry): RoomReader[] {
   if (to.enter !== "invited") return [];
   const stay = readers.filter(({ reason, rank }) =>
     rank === "moderator" && excludes(to) ? reason === "role" : reason !== "link" && reason !== "bot",
   );
-  for (const user of inVoice) {
+  for (const user of participants) {
     const { rank, reason } = readers.find((reader) => reader.user.id === user.id) ?? {};
     if (rank === "moderator" && excludes(to)) continue;
     if (reason !== "link" && !stay.some((reader) => reader.user.id === user.id))

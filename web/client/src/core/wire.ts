@@ -25,6 +25,8 @@ export interface AccessGrant {
    * `adopt_grants`.
    */
   readonly suspended?: true;
+  /** A listen link that plays nothing until a host resumes it. */
+  readonly paused?: true;
 }
 
 /** A user who can sign in. */
@@ -1927,6 +1929,11 @@ export interface RoomAccess {
   readonly total: number;
   /** Newest first, on the first page only. */
   readonly grants: readonly AccessGrant[];
+  /**
+   * Up to 1,000 users who are in voice, on the first page only. They stay when the room admits
+   * fewer people.
+   */
+  readonly participants?: readonly User[];
   /** The names of the users in `by`, by ID. */
   readonly names: Readonly<Record<string, string>>;
 }
@@ -2122,6 +2129,11 @@ export interface RoomReader {
   readonly by?: string;
   /** The ID of the grant that they came by. It may have ended since. */
   readonly grant?: string;
+  /**
+   * The room's creator, whose host role only server moderators can take. Absent if the caller is
+   * one.
+   */
+  readonly protected?: true;
 }
 
 export interface RoomResult {

@@ -35,6 +35,7 @@ export const access = {
   uses: (n: number) => (n === 0 ? "not used yet" : plural(n, "use", "uses")),
   lastUse: (when: string) => `last used ${when}`,
   suspended: "Suspended",
+  paused: "Paused",
   suspendedHint: "Its creator has a new password, was banned, or may no longer create it.",
   ownersOnly: "Only an owner can revoke it",
   revokeTitle: (kind: string) => `Revoke ${kind}?`,
@@ -59,6 +60,7 @@ export const access = {
   remove: "Remove",
   exclude: "Keep server moderators out",
   excludeHint: "They’ll need to be added like other members. Owners always have access.",
+  withoutModerators: "Only people you add or invite, and the server’s owners, can join and read messages.",
   keep: "Links to keep",
   all: "Select all",
   open: {
