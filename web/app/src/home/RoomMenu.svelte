@@ -27,6 +27,10 @@
   const hasKey = $derived(keys.of(name) !== undefined);
   /** A link without the key would lead to an unencrypted room of this name. */
   const encrypted = $derived(hasKey || (!room.lasting && (room.encrypted === true || keys.isEncrypted(name))));
+  const isPrivate = $derived(room.lasting?.enter === "invited");
+  /** In other rooms, leaving only gives up a role, and a listener's demotion stays. */
+  const mayLeave = $derived(!!room.lasting?.role && (isPrivate || room.lasting.role !== "listener"));
+  const question = $derived(isPrivate ? t.confirm.leavePrivateRoom : t.confirm.leaveOpenRoom);
 
   async function copyLink() {
     const copied = await copy(location.origin + pathOfRoom(name));
@@ -34,7 +38,7 @@
   }
   async function leaveRoom() {
     const left = name; // the question outlasts the menu
-    if (!(await page.confirmation.ask(t.confirm.leavePrivateRoom))) return;
+    if (!(await page.confirmation.ask(question))) return;
     if (navigation.room === left) rooms.leave();
     if (home.view.kind === "room" && home.view.room === left) home.back();
     await page.attempt(
@@ -93,9 +97,9 @@
       {t.sidebar.disconnect}
     </MenuItem>
   {/if}
-  {#if room.lasting?.enter === "invited" && room.lasting.role && !home.moderates(room.name)}
+  {#if mayLeave && !home.moderates(room.name)}
     <MenuItem icon="close" colour="alarm" testid="menu-leave-room" onclick={leaveRoom}>
-      {t.confirm.leavePrivateRoom.yes}
+      {question.yes}
     </MenuItem>
   {/if}
 </ContextMenu>

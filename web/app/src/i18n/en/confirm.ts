@@ -30,6 +30,11 @@ export const confirm = {
     text: "You will lose access to the room and its messages, files and recordings. Your invites and links to it stop working. Only a host can add you again.",
     yes: "Leave room",
   },
+  leaveOpenRoom: {
+    title: "Leave this room?",
+    text: "You give up your own role here, and the links that need it stop working. The room isn’t private, so it stays in your list. You can mute it.",
+    yes: "Leave room",
+  },
   giveUpHost: {
     title: "Give up your host role?",
     text: "You will no longer be able to manage this room. Your invites and links that need the role stop working. Only another host or a moderator can make you a host again.",
