@@ -54,7 +54,7 @@ test("making a room private asks which links to keep", async ({ person, server }
   await new House(server).settle(ada);
   await ask(ada.page, [["make_room", { name: "den", enter: "members" }]]);
   await ask(ada.page, [["invite", { room: "den" }]]);
-  await ask(ada.page, [["set_listen_link", { room: "den", enabled: true }]]);
+  await ask(ada.page, [["set_listen_link", { room: "den", enabled: true, paused: true }]]);
   await openSection(ada, "access");
   await ada.get("room-enter-invited").check();
   await ada.get("save-room").click();
@@ -64,6 +64,7 @@ test("making a room private asks which links to keep", async ({ person, server }
   await expect(ada.get("toast")).toHaveText("Saved.");
   await ada.get("room-readers").click();
   await expect(ada.get("grant")).toHaveAttribute("data-kind", "listen_link");
+  await expect(ada.get("grant")).toContainText("Paused");
 });
 
 test("a ban offers to revoke the invite that its target came by", async ({ person, server }) => {
@@ -256,4 +257,35 @@ test("demoting a host in voice lists their links, and removing them those that t
   await expect(ada.tile(ben)).toHaveAttribute("data-role", "speaker");
   const [kept] = await ask(ada.page, [["access_grants", {}]]);
   expect(kept).toMatchObject({ issued: [{ kind: "invitation" }, { kind: "sign_up_link" }] });
+});
+
+test("a member leaves a room that is not private, and a reset name changes in open chats", async ({
+  person,
+  server,
+}) => {
+  const [ada, ben] = [await person("Ada", { viewport }), await person("Ben", { viewport })];
+  const house = new House(server);
+  await house.settle(ada);
+  const [{ room }] = (await ask(ada.page, [["make_room", { name: "den" }]])) as [{ room: { conversation: string } }];
+  await house.settle(ben);
+  const [user, { conversation }] = [await idOf(ben), room];
+  await ask(ada.page, [["set_room_role", { room: "den", user, role: "host" }]]);
+  await ben.get("room-row").click({ button: "right" });
+  await expect(ben.get("menu-room-settings")).toBeVisible();
+  await ben.get("menu-leave-room").click();
+  await expect(ben.get("confirm-dialog")).toContainText("stays in your list");
+  await ben.get("confirm").click();
+  await ben.get("room-row").click({ button: "right" });
+  await expect(ben.get("menu-invite")).toBeVisible();
+  await expect(ben.get("menu-room-settings")).toHaveCount(0);
+  await expect(ben.get("menu-leave-room")).toHaveCount(0);
+
+  await ada.get("room-row").click();
+  await ask(ben.page, [["post", { conversation, text: "hello" }]]);
+  await ask(ada.page, [["post", { conversation, text: "@Ben no", parseMentions: true }]]);
+  const mention = ada.page.locator(".mention");
+  await expect(mention).toHaveText("@Ben");
+  await ask(ada.page, [["change_person", { user, resetProfile: true }]]);
+  await expect(mention).toHaveText(/@ben-\d/u);
+  await expect(ada.get("message-author").first()).toHaveText(/ben-\d/u);
 });

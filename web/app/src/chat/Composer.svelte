@@ -233,7 +233,7 @@
     {:else if chat.replying}
       <ComposerChip
         icon="reply"
-        text={t.answering(people.label({ id: chat.replying.user, name: chat.replying.name }))}
+        text={t.answering(people.label(people.authorOf(chat.replying)))}
         stop={t.stopAnswering}
         testid="answer"
         onstop={() => {

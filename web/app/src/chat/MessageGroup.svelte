@@ -43,7 +43,7 @@
   const t = $derived(language.t.chat);
   const first = $derived(entries[0]!);
   const last = $derived(entries.at(-1)!);
-  const author = $derived({ id: first.user, name: first.name });
+  const author = $derived(people.authorOf(first));
   const hidden = $derived(first.blocked === true);
   const whisper = $derived(first.kind === "whisper");
   const peer = $derived(first.peer);
@@ -199,6 +199,7 @@
                 text={entry.text}
                 encrypted={chat.encrypted}
                 mentioned={chat.mentions.in(entry)}
+                nameOf={entry.seq === undefined ? undefined : (id) => people.accountName(id)}
                 self={chat.self}
                 after={entry.edited ? edited : undefined}
                 onpress={people.of(entry.user)?.bot ? (command) => press(entry, command) : undefined}

@@ -3,7 +3,7 @@
   import Confirm from "../dialogs/Confirm.svelte";
   import { cleanupWords } from "../i18n/cleanup-words";
   import { openPerson, openReport } from "../state/app/global-dialogs.svelte";
-  import { useConnection, useHome, usePage } from "../state/context";
+  import { useConnection, useHome, usePage, usePeople } from "../state/context";
   import type { Chat } from "../state/room/chat.svelte";
   import { useAuthority } from "../state/use-authority";
   import { plain } from "../text/plain";
@@ -30,10 +30,11 @@
   let { entry, chat, self, mayDelete, at, onemoji, onclose }: Props = $props();
   const page = usePage();
   const home = useHome();
+  const people = usePeople();
   const authority = useAuthority();
   const connection = useConnection();
   const mayWrite = $derived(connection.may("write"));
-  const author = $derived({ id: entry.user, name: entry.name });
+  const author = $derived(people.authorOf(entry));
   const mayRemove = $derived(
     entry.own || (mayDelete && authority.may("moderate_messages", entry.user, chat.conversation?.room)),
   );

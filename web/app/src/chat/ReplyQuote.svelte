@@ -1,6 +1,6 @@
 <script lang="ts">
   import AttachmentSummary from "../files/AttachmentSummary.svelte";
-  import { usePage } from "../state/context";
+  import { usePage, usePeople } from "../state/context";
   import type { Chat } from "../state/room/chat.svelte";
   import { plain } from "../text/plain";
   import Icon from "../ui/Icon.svelte";
@@ -9,6 +9,7 @@
   /** A one-line quote of the replied-to message. Clicking it jumps there. */
   let { seq, chat }: { seq: number; chat: Chat } = $props();
   const { language } = usePage();
+  const people = usePeople();
   const t = $derived(language.t.chat);
   const entry = $derived(chat.messageAt(seq));
   /** A purge leaves no placeholder, only a gap among the loaded messages. */
@@ -19,7 +20,7 @@
   <Icon name="reply" size={14} />
   {#if !entry}<span>{purged ? t.deleted : t.earlier}</span>
   {:else if entry.blocked}<span>{language.t.safety.blockedMessage}</span>
-  {:else}<strong class="cut"><PersonName person={{ id: entry.user, name: entry.name }} /></strong>
+  {:else}<strong class="cut"><PersonName person={people.authorOf(entry)} /></strong>
     <span>
       {#if entry.files?.length && !entry.deleted}<AttachmentSummary
           files={entry.files}

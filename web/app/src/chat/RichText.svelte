@@ -14,6 +14,8 @@
     /** Whether the message is end-to-end encrypted, which rules out custom emoji. */
     encrypted: boolean;
     mentioned?: readonly Named[];
+    /** The present name of a mentioned user, which is shown in place of the written one. */
+    nameOf?: ((user: string) => string | undefined) | undefined;
     /** The user's id, to highlight their mentions. */
     self?: string;
     /** Rendered at the end of the text. */
@@ -21,10 +23,15 @@
     /** Set for a bot's message, to enable its buttons. */
     onpress?: ((command: string) => Promise<boolean>) | undefined;
   }
-  let { text, encrypted, mentioned = [], self = "", after, onpress }: Props = $props();
+  let { text, encrypted, mentioned = [], nameOf, self = "", after, onpress }: Props = $props();
   const blocks = $derived(markdown(text, mentioned));
   const catalog = useEmoji();
   const large = $derived(isEmoji(expandShortcodes(text, (name) => catalog.find(name, encrypted) && "🙂")));
+
+  function mentionText({ user, text: written }: Extract<Inline, { kind: "mention" }>): string {
+    const name = user === "*" || user.startsWith("group:") ? undefined : nameOf?.(user);
+    return name === undefined ? written : `@${name}`;
+  }
 
   $effect(() => {
     if (mayHaveShortcode(text)) catalog.load();
@@ -52,7 +59,7 @@
         class="mention"
         class:self={node.user === self || node.user === "*"}
       >
-        {node.text}
+        {mentionText(node)}
       </span>{:else if node.kind === "bold"}<strong>
         {@render inline(node.children)}
       </strong>{:else if node.kind === "italic"}<em>{@render inline(node.children)}</em>{:else}<s>

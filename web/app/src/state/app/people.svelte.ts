@@ -1,4 +1,4 @@
-import type { Person, PublicProfile } from "@hubbub/client";
+import type { Person, PublicProfile, User } from "@hubbub/client";
 import { untrack } from "svelte";
 import { SvelteMap, SvelteSet } from "svelte/reactivity";
 import { en, type Dictionary } from "../../i18n/en";
@@ -42,6 +42,17 @@ export class People {
     const mark = this.names.markOf(person);
     const notes = [mark && t.marks[mark], this.names.handle(person)].filter((note) => note !== undefined);
     return notes.length > 0 ? t.marked(person.name, notes.join(" ")) : person.name;
+  }
+
+  /** A message's author. In a stored message, an account has its present name, as it would after a reload. */
+  authorOf({ user: id, name, seq }: { readonly user: string; readonly name: string; readonly seq?: number }): User {
+    return { id, name: (seq !== undefined && this.accountName(id)) || name };
+  }
+
+  /** Undefined for all but accounts, and until loaded. */
+  accountName(id: string): string | undefined {
+    const profile = this.of(id);
+    return profile?.account ? profile.name : undefined;
   }
 
   /** The user's profile color, or their default one. */
