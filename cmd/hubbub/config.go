@@ -37,7 +37,7 @@ type configCheckCommand struct {
 // connects to no database, so it can run beside the server.
 func (c *configCheckCommand) Run(args arguments, stdout io.Writer, stderr diagnostics) (err error) {
 	cfg, subject := &c.Server, "The configuration"
-	log := slog.New(slog.NewTextHandler(stderr, &slog.HandlerOptions{Level: slog.LevelWarn, ReplaceAttr: withoutTime}))
+	log := warningsTo(stderr)
 	folder, srv := cfg.Data, new(locate.Server)
 	if cfg.Config == "" && len(settings.FromArguments(args)) == 0 {
 		if srv, err = new(folderFlags).locate(); err != nil {
@@ -50,6 +50,8 @@ func (c *configCheckCommand) Run(args arguments, stdout io.Writer, stderr diagno
 		if cfg.Config != "" {
 			subject += " in " + cfg.Config
 		}
+	} else {
+		warnAboutSkippedConfig(cfg, log)
 	}
 	if err := checkSettings(cfg); err != nil {
 		return srv.Explain(err)
@@ -108,6 +110,10 @@ func warnAboutService(srv *locate.Server, log *slog.Logger) {
 		log.Warn("only root can read this file: the service will not start", "file", file,
 			"hint", "copy it to /etc/hubbub, with the group hubbub-config and mode 0640")
 	}
+}
+
+func warningsTo(stderr diagnostics) *slog.Logger {
+	return slog.New(slog.NewTextHandler(stderr, &slog.HandlerOptions{Level: slog.LevelWarn, ReplaceAttr: withoutTime}))
 }
 
 func withoutTime(_ []string, a slog.Attr) slog.Attr {

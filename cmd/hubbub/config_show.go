@@ -18,7 +18,7 @@ type configShowCommand struct {
 
 // Run prints the settings that serve would have with these arguments or, without any, those of the local server. It
 // reads their sources, as a restart would.
-func (c *configShowCommand) Run(args arguments, stdout io.Writer) (err error) {
+func (c *configShowCommand) Run(args arguments, stdout io.Writer, stderr diagnostics) (err error) {
 	given := settings.FromArguments(args)
 	folder, _ := dataFolder(c.Data) // "" without a home directory
 	srv := &locate.Server{Config: c.Config, Folder: string(folder), Next: &c.Server}
@@ -29,6 +29,8 @@ func (c *configShowCommand) Run(args arguments, stdout io.Writer) (err error) {
 		if err := srv.Unclear(); err != nil {
 			return err
 		}
+	} else {
+		warnAboutSkippedConfig(&c.Server, warningsTo(stderr))
 	}
 	var file settings.Values
 	if srv.Config != "" {

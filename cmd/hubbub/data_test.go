@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"hubbub/signaling/client"
 )
 
 func TestInviteNormalizesRoomLikeWebApp(t *testing.T) {
@@ -14,6 +16,21 @@ func TestInviteNormalizesRoomLikeWebApp(t *testing.T) {
 	}
 	require.Contains(t, invite("Tea  time").stdout, "https://voice.example.org/r/Tea-time#token=")
 	invite("a/b").wantRefusal(t, exitFailed, "'/'")
+}
+
+func TestInviteWarnsOfARoomWithASimilarName(t *testing.T) {
+	t.Parallel()
+	data := "--data=" + t.TempDir()
+	s := startServer(t, nil, data)
+	boss := s.Owner(t, s.ownersLink())
+	boss.MustMakeRoom("Radio", client.RoomSettings{})
+	boss.MustMakeRoom("den", client.RoomSettings{Title: new("Tea time")})
+	for typed, meant := range map[string]string{"radio": "Radio", "tea time": "den", "Radio": "", "other": ""} {
+		r := runBinary(t, []string{"HUBBUB_PUBLIC_URL=http://localhost"}, "invite", typed, data, "--api-key=a:"+aSecret)
+		require.Contains(t, r.printed(t), "#token=")
+		_, hint, _ := strings.Cut(r.stderr, "hubbub invite ")
+		require.Equal(t, meant, strings.TrimSpace(hint), typed)
+	}
 }
 
 // TestLegacyConfigStartsWithoutPersistence runs without --data, like old configs. "" overrides startServer's default.

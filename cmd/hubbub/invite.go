@@ -14,13 +14,17 @@ import (
 	"hubbub/cmd/internal/locate"
 	"hubbub/cmd/internal/settings"
 	"hubbub/internal/edge/certs"
+	"hubbub/internal/storage"
 	"hubbub/room"
+	"hubbub/service/voice/roomcatalog/roomdb"
 )
 
 const (
 	firstRoom = room.DefaultName // target of the invitation printed at startup
 	firstTTL  = 30 * 24 * time.Hour
 	maxTTL    = 366 * 24 * time.Hour
+
+	catalogTimeout = 3 * time.Second
 )
 
 // inviteCommand creates an invitation link for a room.
@@ -33,11 +37,11 @@ type inviteCommand struct {
 }
 
 // Run prints the link.
-func (i *inviteCommand) Run(stdout io.Writer) error {
+func (i *inviteCommand) Run(stdout io.Writer, stderr diagnostics) error {
 	if i.TTL <= 0 || time.Duration(i.TTL) > maxTTL {
 		return &settings.Error{Setting: "ttl", Problem: "expected 1s to 366d"}
 	}
-	name := strings.Join(strings.Fields(i.Room), "-") // same normalization as the web app
+	name := roomName(i.Room)
 	if invalid := identity.CheckIdentifier("room", name); invalid != nil {
 		return errors.New(invalid.Message)
 	}
@@ -60,9 +64,46 @@ func (i *inviteCommand) Run(stdout io.Writer) error {
 	if err != nil {
 		return err
 	}
+	if i.URL == "" {
+		if meant := similarRoom(srv, name); meant != "" {
+			fmt.Fprintf(stderr, "This link leads to a new, empty room. For the existing one, run: hubbub invite %s\n", meant)
+		}
+	}
 	_, err = fmt.Fprintln(stdout, link)
 	return err
 }
+
+// similarRoom returns the permanent room that a name of none resembles in all but case, by its name or its title. It
+// returns "" if the database cannot be read, which an invitation does not need.
+func similarRoom(srv *locate.Server, name string) (similar string) {
+	ctx, cancel := context.WithTimeout(context.Background(), catalogTimeout)
+	defer cancel()
+	at, err := srv.ExistingDatabase()
+	if err != nil {
+		return ""
+	}
+	db, err := storage.OpenShared(ctx, at)
+	if err != nil {
+		return ""
+	}
+	defer db.Close() //nolint:errcheck // nothing was written
+	catalog, _ := storage.ReadValue(ctx, db, func(q storage.Querier) (roomdb.Changes, error) {
+		return roomdb.Since(ctx, q, 0)
+	})
+	for _, r := range catalog.Rooms {
+		switch {
+		case r.Removed:
+		case r.Name == name:
+			return ""
+		case strings.EqualFold(r.Name, name), strings.EqualFold(roomName(r.Title), name):
+			similar = r.Name
+		}
+	}
+	return similar
+}
+
+// roomName normalizes a name as the web app does.
+func roomName(typed string) string { return strings.Join(strings.Fields(typed), "-") }
 
 func readAddress(srv *locate.Server) (string, error) {
 	if err := srv.Unclear(); err != nil {

@@ -414,6 +414,7 @@ func warnAboutConfig(cfg *settings.Server, log *slog.Logger) {
 		log.Warn("the public URL is not HTTPS: browsers will refuse the microphone", "public-url", cfg.PublicURL)
 	}
 	warnAboutLimits(cfg, log)
+	warnAboutExposedSecrets(cfg, log)
 	warnAboutPhone(cfg.SIP, log)
 	warnAboutMistakes(cfg, log)
 	if !edge.IsLoopback(cfg.AdminListen) {

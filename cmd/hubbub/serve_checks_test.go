@@ -62,6 +62,9 @@ func TestStartWarnsOfSkippedConfigurationFile(t *testing.T) {
 	s.signal(syscall.SIGTERM)
 	assert.Contains(t, s.logged(), "set --backups, or remove --backup-keep")
 	assert.NotContains(t, s.logged(), "not using the configuration file")
+	for _, command := range []string{"check", "show"} {
+		assert.Contains(t, runHere(t, nil, "config", command, data).stderr, "--config="+config, command)
+	}
 	s = startServer(t, nil, data)
 	s.await(&s.stderr, `(not using the configuration file.*--config=`+config+`)`)
 }

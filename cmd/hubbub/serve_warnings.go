@@ -48,6 +48,13 @@ func warnAboutSkippedConfig(cfg *settings.Server, log *slog.Logger) {
 	}
 }
 
+func warnAboutExposedSecrets(cfg *settings.Server, log *slog.Logger) {
+	if secrets := settings.ExposedSecrets(cfg.Config); len(secrets) > 0 {
+		log.Warn("every user of this machine can read the secrets in the configuration file", "file", cfg.Config,
+			"settings", secrets, "hint", "move them to secret files, or let only the server's user and group read it")
+	}
+}
+
 // warnAboutMistakes logs valid settings that are unlikely to be meant. doctor reports the same.
 func warnAboutMistakes(cfg *settings.Server, log *slog.Logger) {
 	for _, remedy := range cfg.Unused() {

@@ -3,6 +3,7 @@ package settings
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -66,6 +67,41 @@ func credential(setting string) string {
 		return ""
 	}
 	return file
+}
+
+// ExposedSecrets returns the settings that hold a secret in a configuration file, if every local user can read that.
+func ExposedSecrets(file string) (secrets []string) {
+	if file == "" || !isWorldReadable(file) {
+		return nil
+	}
+	values, _ := FromFile(file) // its errors have been reported
+	for setting := range SecretFileSettings() {
+		value := values[setting]
+		isAddress := strings.Contains(flags()[setting].PlaceHolder, "UR") // URL or URI
+		if value != "" && (!isAddress || hasPassword.MatchString(value)) {
+			secrets = append(secrets, setting)
+		}
+	}
+	slices.Sort(secrets)
+	return secrets
+}
+
+// hasPassword matches a URL with a password in its user info or its parameters.
+var hasPassword = regexp.MustCompile(`:[^@]*:[^@]+@|password=`)
+
+func isWorldReadable(file string) bool {
+	path, err := filepath.Abs(file)
+	if err == nil {
+		path, err = filepath.EvalSymlinks(path)
+	}
+	for needed := os.FileMode(0o004); err == nil; needed, path = 0o001, filepath.Dir(path) {
+		if info, err := os.Stat(path); err != nil || info.Mode()&needed == 0 {
+			return false
+		} else if path == filepath.Dir(path) {
+			return true
+		}
+	}
+	return false
 }
 
 // SecretsFromEnvironment returns the names of the secret settings that were read from environment
