@@ -273,8 +273,8 @@ func explainChoice(from *backup.Choice, stdout io.Writer, stderr diagnostics) {
 			"If this machine's clock is wrong, restore it by name.\n", from.Future)
 	}
 	if from.Foreign != nil {
-		fmt.Fprintf(stderr, "Warning: these backups are of several servers. The newest of the others is %s. "+
-			"If you meant that one, restore it by name.\n", from.Foreign)
+		fmt.Fprintf(stderr, "Warning: these backups are of several servers, or from before and after a restore. "+
+			"The newest of the others is %s. If you meant that one, restore it by name.\n", from.Foreign)
 	}
 }
 
