@@ -38,7 +38,7 @@ func (c *Checker) CheckIssuer(issuer policy.Issuer, action policy.Action, on cal
 	}
 	who, restrictions, revoked := c.identityOf(issuer, on.Room)
 	if revoked {
-		return wire.Unauthorized("this was revoked when its creator changed their password or was disabled")
+		return wire.Unauthorized("this stopped working when its creator changed their password or was disabled")
 	}
 	q := c.ask(who, action, on)
 	q.actor.Restrictions |= restrictions

@@ -66,7 +66,11 @@ func (i *inviteCommand) Run(stdout io.Writer, stderr diagnostics) error {
 	}
 	if i.URL == "" {
 		if meant := similarRoom(srv, name); meant != "" {
-			fmt.Fprintf(stderr, "This link leads to a new, empty room. For the existing one, run: hubbub invite %s\n", meant)
+			fmt.Fprintf(
+				stderr,
+				"This link leads to a new, empty room. For the existing one, run: hubbub invite %s\n",
+				meant,
+			)
 		}
 	}
 	_, err = fmt.Fprintln(stdout, link)

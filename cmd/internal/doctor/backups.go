@@ -104,7 +104,7 @@ func (d *Doctor) checkBackups(ctx context.Context, r *result) error {
 	switch {
 	case err != nil:
 		r.fail("backup_damaged", "The newest backup could not be verified.",
-			"Check its storage, and make a new backup with `hubbub backup FILE`.", newest.String()+": "+err.Error())
+			"Check its storage, and make a new backup with `hubbub backup`.", newest.String()+": "+err.Error())
 	case len(lacking) > 0:
 		advice := "The next backup copies those that are intact on the server."
 		if backup.IsURL(where) { // a backup trusts a shared object whose ETag and date are unchanged

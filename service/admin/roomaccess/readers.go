@@ -120,7 +120,8 @@ func (s *Service) roomAccess(ctx context.Context, c caller.Caller, in accessPara
 		readers = readers[min(in.Offset, len(readers)):]
 		result.Readers = append([]readerObject{}, readers[:min(readersPerPage, len(readers))]...)
 		for i, r := range result.Readers {
-			result.Readers[i].Protected = r.Reason == byRole && s.cfg.Catalog.CheckAmongHosts(c, in.Room, r.User.ID, "") != nil
+			result.Readers[i].Protected = r.Reason == byRole &&
+				s.cfg.Catalog.CheckAmongHosts(c, in.Room, r.User.ID, "") != nil
 		}
 		result.Names, err = s.name(ctx, result.Readers, result.Grants)
 		return result, err

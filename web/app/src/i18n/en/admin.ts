@@ -49,7 +49,7 @@ export const admin = {
     used: (used: string, limit: string) => `${used} of ${limit}`,
     disk: "Disk",
     free: (free: string, size: string) => `${free} free of ${size}`,
-    backup: "Last backup",
+    backup: "Last scheduled backup",
     noBackup: "None yet",
     backupFailed: (error: string) => `The last attempt failed: ${error}`,
     backupsOff: "Not scheduled",

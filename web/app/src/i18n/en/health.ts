@@ -52,7 +52,7 @@ export const health = {
     backups_off: () => "No backups are scheduled. Set `backups` to a folder on another disk, or to a bucket.",
     backups_none: () => "There is no backup yet. If none appears within minutes, the server’s log says why.",
     backup_damaged: () =>
-      "The newest backup couldn’t be verified. Check its storage, and make a new one with `hubbub backup FILE`.",
+      "The newest backup couldn’t be verified. Check its storage, and make a new one with `hubbub backup`.",
     backup_incomplete: (n: number) =>
       `The newest backup lacks ${plural(n, "file", "files")}. The next backup copies those that are intact on the server.`,
     backup_future: () =>

@@ -48,7 +48,7 @@ export const admin: typeof en.admin = {
     used: (used, limit) => `已用 ${used}，共 ${limit}`,
     disk: "磁盘",
     free: (free, size) => `可用 ${free}，共 ${size}`,
-    backup: "上次备份",
+    backup: "上次定时备份",
     noBackup: "暂无",
     backupFailed: (error) => `上次备份失败：${error}`,
     backupsOff: "未开启定时备份",
