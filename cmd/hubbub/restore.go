@@ -249,16 +249,24 @@ func warnAboutStores(srv *locate.Server, restored []string, stderr diagnostics) 
 			continue
 		}
 		for _, name := range srv.Misses(file) {
-			remedy := "remove `" + name + "` from it, or restore again with that --" + name
-			if name == "data" {
-				remedy = "set `data: " + srv.Folder + "` in it"
-				if file[name] != "" {
-					remedy += ", or restore again with --data=" + file[name]
-				}
-			}
-			fmt.Fprintf(stderr, "Warning: with %s, the server would not find what was restored: %s.\n", path, remedy)
+			fmt.Fprintf(stderr, "Warning: with %s, the server would not find what was restored: %s.\n",
+				path, storeRemedy(srv, name, file[name]))
 		}
 	}
+}
+
+// storeRemedy says how to correct a setting that names another store than the one that was restored to.
+func storeRemedy(srv *locate.Server, name, value string) string {
+	switch {
+	case name == "data" && value == "":
+		return "set `data: " + srv.Folder + "` in it"
+	case name == "data":
+		return "set `data: " + srv.Folder + "` in it, or restore again with --data=" + value
+	case name == "database" && srv.Settings.Database != "", name == "files" && srv.Settings.Files != "":
+		return "set `" + name + "` in it to the --" + name + " of this restore"
+	}
+	return "keep `" + name + "` in it only if your data has survived there. " +
+		"Otherwise remove it, or restore again with a new --" + name
 }
 
 func explainChoice(from *backup.Choice, stdout io.Writer, stderr diagnostics) {

@@ -169,6 +169,17 @@ func TestDoctorAsksServerAboutFullDisk(t *testing.T) {
 	assert.Contains(t, printed, "Do not restart")
 }
 
+func TestRemedyForAnotherDatabaseLeadsToTheRestoredData(t *testing.T) {
+	t.Parallel()
+	for restoredTo, want := range map[string]string{
+		"postgres://db/new": "set `database` in it to the --database of this restore",
+		"":                  "keep `database` in it only if your data has survived there",
+	} {
+		srv := &locate.Server{Settings: &settings.Server{Database: restoredTo}}
+		assert.Contains(t, storeRemedy(srv, "database", "postgres://db/old"), want)
+	}
+}
+
 func TestRestoreWarnsIfTheBackupsConfigurationNamesOtherStores(t *testing.T) {
 	t.Parallel()
 	data, backups, config := dataWithAccount(t, "own"), t.TempDir(), filepath.Join(t.TempDir(), "hubbub.yaml")
