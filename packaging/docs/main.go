@@ -23,8 +23,8 @@ var roots = []string{
 }
 
 var (
-	// excluded are tests, and Go files other than the example programs.
-	excluded = regexp.MustCompile(`[-_]test\.\w+$|/testdata/|^api/spec/.*\.go$`)
+	// excluded are tests, hidden files, what running an example leaves, and Go files other than the example programs.
+	excluded = regexp.MustCompile(`[-_]test\.\w+$|/\.|/(testdata|node_modules|dist)/|^api/spec/.*\.go$`)
 	// codeOrLink matches code first, so that what looks like a link in it stays as it is.
 	codeOrLink = regexp.MustCompile("(?s)```.*?```|`[^`\n]*`|!?\\[([^\\[\\]]*)\\]\\(([^)\\s]+)\\)")
 )

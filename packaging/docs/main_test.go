@@ -27,7 +27,7 @@ func TestShippedDocsHaveNoBrokenLinksOrTests(t *testing.T) {
 	code, link := regexp.MustCompile("(?s)```.*?```|`[^`\n]*`"), regexp.MustCompile(`\]\(([^)\s#:]+)[#)]`)
 	require.NoError(t, filepath.WalkDir(folder, func(file string, entry fs.DirEntry, err error) error {
 		require.NoError(t, err)
-		assert.NotRegexp(t, `[-_.]test\.`, entry.Name())
+		assert.NotRegexp(t, `[-_.]test\.|^\.|^node_modules$`, entry.Name())
 		if strings.HasSuffix(file, ".md") {
 			for _, found := range link.FindAllStringSubmatch(code.ReplaceAllString(logcapture.File(t, file), ""), -1) {
 				_, err := os.Stat(filepath.Join(filepath.Dir(file), found[1]))
