@@ -37,7 +37,7 @@ test("mentions reach a member in a room that they never opened, and wait for the
     await expect(cy.get("inbox-entry")).toHaveText([/are you coming/u, /doors open/u]);
     await expectAccessible(cy.page);
     await cy.get("inbox-open").first().click();
-    await expect(cy.page.locator(".mention.self")).toHaveText(["@everyone", "@cy lee"]);
+    await expect(cy.page.locator(".mention.self")).toHaveText(["@everyone", "@Cy Lee"]);
     await expect(cy.get("inbox-count")).toHaveCount(0);
   });
 
