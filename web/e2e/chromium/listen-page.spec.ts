@@ -45,7 +45,7 @@ test("the listen page plays, shows a later video and the speakers, waits out a p
   await expectToHear(cem, [ada.tone, ada.appearance.screenTone]);
 
   await ada.get("listen-link-switch").uncheck();
-  await expect(cem.get("listen-status")).toContainText("revoked");
+  await expect(cem.get("listen-status")).toContainText("no longer works");
   await expectToHear(cem, []);
 });
 
