@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"net/netip"
 	"os"
+	"os/exec"
 	"os/signal"
 	"slices"
 	"strconv"
@@ -353,7 +354,9 @@ func publicHandler(front *server.Server, frameAncestors func() []string) http.Ha
 	mux.Handle("/", web.Handler(frameAncestors))
 	binary, err := os.Executable()
 	if err != nil { // without /proc, as in a chroot
-		binary = os.Args[0]
+		if binary, err = exec.LookPath(os.Args[0]); err != nil {
+			binary = os.Args[0]
+		}
 	}
 	mux.Handle("GET "+web.DownloadsPath, web.Downloads(binary))
 	return mux
