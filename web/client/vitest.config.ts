@@ -5,6 +5,7 @@ export default defineConfig({
   test: {
     include: ["test/**/*.test.ts"],
     setupFiles: ["test/setup.ts"],
+    provide: { propertySeed: Number(process.env["PROPERTY_SEED"] ?? 1), allTests: Boolean(process.env["ALL"]) },
     testTimeout: 60_000,
     pool: "threads",
     isolate: false,

@@ -7,6 +7,7 @@ import { RoomTimeline } from "../src/messaging/room-timeline.js";
 import { fakeBrowser } from "./fakes/browser.js";
 import { enter } from "./fakes/client.js";
 import { FakeServer, settle } from "./fakes/server.js";
+import { cases } from "./properties.js";
 
 beforeEach(() => {
   vi.useFakeTimers();
@@ -160,9 +161,24 @@ it("ends with the server's history, and emits each message once, after any parti
       const texts = cluster.history.slice(old).map(({ text }) => text);
       expect(once.sort()).toEqual(texts.sort());
     }),
-    { numRuns: 300 },
+    { numRuns: cases(300) },
   );
 }, 60_000);
+
+it("drops the other side's last message after a second reconnect during the catch-up", async () => {
+  const cluster = new Cluster();
+  cluster.send([0], false);
+  cluster.reconnect(0);
+  await cluster.settle();
+  cluster.reconnect(1);
+  cluster.split();
+  cluster.send([1]);
+  await cluster.deliver(1);
+  expect(cluster.log.messages).toHaveLength(2);
+  cluster.reconnect(0);
+  await cluster.settle();
+  expect(cluster.log.messages).toEqual(cluster.history);
+});
 
 it("replaces a room's messages when `merges` changes", async () => {
   fakeBrowser();

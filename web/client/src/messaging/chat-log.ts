@@ -104,6 +104,7 @@ export class ChatLog {
   async #fetch(): Promise<void> {
     const [generation, from, reloads] = [this.#generation, this.#unconfirmed ?? this.#last, this.#diverged];
     const covered = new Set(this.#buffered.values());
+    const shown = this.#last ?? 0;
     let found: readonly Message[];
     try {
       if (from === undefined) found = await this.#handlers.history({});
@@ -118,7 +119,7 @@ export class ChatLog {
     this.#unconfirmed = undefined;
     if (from === undefined) this.#begin(found);
     else if (reloads) this.#replace(found, covered);
-    else this.#extend(found, from);
+    else this.#extend(found, shown);
   }
 
   /** Fetches back to the list's start. A message in its old place does not prove that those before it are. */
@@ -143,11 +144,12 @@ export class ChatLog {
     this.#refetch ||= this.#buffered.size > 0;
   }
 
-  /** Applies the messages that begin with `from`. Those that we have already must be the same. */
-  #extend(found: readonly Message[], from: number): void {
+  /** Applies a page that overlaps the list. The server must have the same messages, at least up to the `seq` `shown`. */
+  #extend(found: readonly Message[], shown: number): void {
     const last = this.#last ?? 0;
     const differs = (m: Message) => (m.seq <= last ? !this.#holds(m) : this.#contradicts(m));
-    this.#diverged ||= (from > 0 && found.length === 0) || found.some(differs);
+    const endsEarly = found.length < PAGE && (found.at(-1)?.seq ?? 0) < shown;
+    this.#diverged ||= endsEarly || found.some(differs);
     if (this.#diverged) return this.#sync();
     for (const m of found) if (m.seq > last) this.#buffered.set(m.seq, m);
     // The server no longer has what is missing among the messages that it returned.

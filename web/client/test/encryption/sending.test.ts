@@ -1,6 +1,7 @@
 /** A real `Client` sends four sources through failures, and what leaves is compared with what its status says. */
 import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { cases } from "../properties.js";
 import { Client } from "../../src/client.js";
 import type { RequestFn } from "../../src/connection/rpc-types.js";
 import { CallAgreement } from "../../src/encryption/call-agreement.js";
@@ -244,7 +245,7 @@ describe("in any sequence of failures, reloads and choices", { timeout: 600_000 
     });
     await fc.assert(
       property.afterEach(() => world.close()),
-      { seed: 1, numRuns },
+      { numRuns: cases(numRuns) },
     );
   });
 
@@ -257,7 +258,7 @@ describe("in any sequence of failures, reloads and choices", { timeout: 600_000 
     });
     await fc.assert(
       property.afterEach(() => world.close()),
-      { seed: 1, numRuns: 30 },
+      { numRuns: cases(30) },
     );
   });
 });
