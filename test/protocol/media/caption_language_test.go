@@ -3,6 +3,7 @@ package media
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -13,6 +14,7 @@ import (
 	"hubbub/test/helpers/inprocess"
 	"hubbub/test/helpers/scenario"
 	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 func speak(p *testclient.Person, language string) {
@@ -79,10 +81,26 @@ func TestTranscriptFollowsTheLanguageAsSpoken(t *testing.T) {
 	s.ada.MustCall("set_caption_settings", object{"language": "de", "vocabulary": "etcd"}, nil)
 	s.record(t, func() {
 		sayRecorded(s.ada, 400)
+		s.awaitCollected(t)
 		speak(s.ada, "zh-CN")
 		sayRecorded(s.ada, 700)
 	})
 	wantTranscript(s.ada, "ready")
 	require.Equal(t, []string{"de", "zh"}, s.engine.Fields("language"))
 	require.Equal(t, "Name of ada, etcd.", s.engine.Fields("prompt")[0])
+}
+
+// awaitCollected waits until the recorder has collected what was said so far, which is when it looks up the language.
+// The next two chunks may have been collected earlier: one is being written, and one is buffered.
+func (s transcriptStudio) awaitCollected(t *testing.T) {
+	t.Helper()
+	chunks := func() (n int) {
+		database.Scan(t, s.DB, &n, `SELECT count(*) FROM recording_pieces`)
+		return n
+	}
+	before := chunks()
+	wait.Until(t, "a later chunk is stored", func() bool {
+		fakestt.Say(t, s.ada.Media, fakestt.Silence(100*time.Millisecond))
+		return chunks() > before+2
+	})
 }
