@@ -46,7 +46,7 @@ func addBots(b *base, rooms roomArea, conversations *conversation.Service) {
 		Locate:       conversations.Scope,
 		Author:       conversations.Author,
 		UsersIn: func(ctx context.Context, room string) []string {
-			inside, _ := rooms.live.Roster(ctx, room)
+			inside, _, _ := rooms.live.Roster(ctx, room) // without it, no bot has access
 			ids := make([]string, len(inside))
 			for i, user := range inside {
 				ids[i] = user.ID

@@ -148,8 +148,8 @@ func addLobby(
 		},
 		IsEncrypted: rooms.live.Encrypted,
 		IsFree: func(ctx context.Context, room string) bool {
-			inside, _ := rooms.live.Roster(ctx, room)
-			return !rooms.catalog.IsPersistent(room) && len(inside) == 0
+			inside, _, err := rooms.live.Roster(ctx, room)
+			return err == nil && !rooms.catalog.IsPersistent(room) && len(inside) == 0
 		},
 		Extend: sessions.Extend,
 		Grace:  b.cfg.Grace,

@@ -314,7 +314,7 @@ func (rs *Rooms) BroadcastKeys(ctx context.Context, name string) ([]room.Broadca
 	defer cancel()
 	a, err := rpc.Call[keysResponse](ctx, rs.nodes, claim.Owner, kindBroadcastKeys, replicaRequest{Room: name})
 	if err != nil {
-		return nil, UnavailableError("owner node is unavailable")
+		return nil, errOwnerUnavailable
 	}
 	return a.Keys, nil
 }

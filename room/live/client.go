@@ -64,6 +64,8 @@ type UnavailableError string
 
 func (e UnavailableError) Error() string { return string(e) }
 
+const errOwnerUnavailable = UnavailableError("owner node is unavailable")
+
 // RefusedError is an error from a remote owner node, encoded by [Encoder.EncodeError].
 type RefusedError []byte
 

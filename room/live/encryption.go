@@ -92,7 +92,9 @@ func (r *liveRoom) lostKey(diverged *replica.Diverged, participant string) bool 
 	})
 }
 
-// Encrypted reports whether a room, on any node, is end-to-end encrypted.
+// Encrypted reports whether a room, on any node, is known to be end-to-end encrypted. It serves early refusals: the
+// room itself admits nobody without the key.
 func (rs *Rooms) Encrypted(ctx context.Context, name string) bool {
-	return rs.queryRoster(ctx, rosterRequest{Room: name}).Encrypted
+	a, _ := rs.queryRoster(ctx, rosterRequest{Room: name})
+	return a.Encrypted
 }

@@ -96,7 +96,7 @@ func (rs *Rooms) execute(ctx context.Context, a externalCommand) (externalResult
 		select {
 		case <-time.After(ownerRetryInterval):
 		case <-ctx.Done():
-			return externalResult{}, UnavailableError("owner node is unavailable")
+			return externalResult{}, errOwnerUnavailable
 		}
 	}
 }

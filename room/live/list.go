@@ -68,15 +68,17 @@ func (rs *Rooms) serveRoster(_ context.Context, _ node.Process, q rosterRequest)
 	return a, nil
 }
 
-// Roster lists a room's users on all nodes. It returns false if the room does not exist.
-func (rs *Rooms) Roster(ctx context.Context, name string) ([]User, bool) {
-	a := rs.queryRoster(ctx, rosterRequest{Room: name})
-	return a.Users, a.Found
+// Roster lists a room's users on all nodes. It returns an [UnavailableError] if the owner node does not respond, which
+// callers must not take for an empty room.
+func (rs *Rooms) Roster(ctx context.Context, name string) (_ []User, open bool, _ error) {
+	a, err := rs.queryRoster(ctx, rosterRequest{Room: name})
+	return a.Users, a.Found, err
 }
 
-// CreatedAt returns when an occupied room, on any node, opened, in Unix milliseconds. It is 0 for any other room.
+// CreatedAt returns when an occupied room, on any node, opened, in Unix milliseconds. It is 0 for any other room,
+// and while the owner node does not respond.
 func (rs *Rooms) CreatedAt(ctx context.Context, name string) int64 {
-	if a := rs.queryRoster(ctx, rosterRequest{Room: name}); len(a.Users) > 0 {
+	if a, _ := rs.queryRoster(ctx, rosterRequest{Room: name}); len(a.Users) > 0 {
 		return a.Created
 	}
 	return 0
@@ -93,8 +95,10 @@ type Preview struct {
 // Preview describes a room to a user who is about to join. If that user may not join, even with the key of an
 // encrypted room, it returns the same error as Join.
 func (rs *Rooms) Preview(ctx context.Context, name string, who room.JoinRequest) (Preview, error) {
-	a := rs.queryRoster(ctx, rosterRequest{Room: name, Who: &who})
+	a, err := rs.queryRoster(ctx, rosterRequest{Room: name, Who: &who})
 	switch {
+	case err != nil:
+		return Preview{}, err
 	case a.Refused != nil:
 		return Preview{}, RefusedError(a.Refused)
 	case a.Found:
@@ -111,32 +115,32 @@ func (rs *Rooms) Preview(ctx context.Context, name string, who room.JoinRequest)
 	return Preview{}, opened.Admissible(who)
 }
 
-func (rs *Rooms) queryRoster(ctx context.Context, q rosterRequest) rosterResponse {
+func (rs *Rooms) queryRoster(ctx context.Context, q rosterRequest) (rosterResponse, error) {
 	a, _ := rs.serveRoster(ctx, rs.self, q) // never fails
 	if len(a.Users) > 0 || a.Refused != nil || rs.nodes.IsStandalone() {
-		return a
+		return a, nil
 	}
 	claim, known := rs.nodes.Directory.Known(q.Room)
 	if known && claim.Owner == rs.self {
-		return a // it may be empty, and still recorded
+		return a, nil // it may be empty, and still recorded
 	}
 	if !known {
 		if claim.Owner, known = rs.findOrphan(q.Room, false); !known {
-			return rosterResponse{}
+			return rosterResponse{}, nil
 		}
 	}
 	owner, alive := rs.nodes.Members.Find(claim.Owner.Name)
 	if !alive {
-		return rosterResponse{}
+		return rosterResponse{}, errOwnerUnavailable
 	}
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
 	a, err := rpc.Call[rosterResponse](ctx, rs.nodes, owner.Process, kindRoster, q)
 	if err != nil {
 		rs.log.Debug("roster request failed", "err", err)
-		return rosterResponse{}
+		return rosterResponse{}, errOwnerUnavailable
 	}
-	return a
+	return a, nil
 }
 
 func (rs *Rooms) serveRooms(context.Context, node.Process, struct{}) (map[string]int, error) {

@@ -103,12 +103,36 @@ func TestCommandFromOutsideFindsTheStandby(t *testing.T) {
 		outsider := nodes[slices.IndexFunc(nodes, func(rooms *Rooms) bool { return rooms.find("tea") == nil })]
 		c.Split(map[string]int{"a": 1})
 		time.Sleep(10 * time.Second)
-		users, _ := outsider.Roster(t.Context(), "tea")
+		users, _, err := outsider.Roster(t.Context(), "tea")
+		require.NoError(t, err)
 		assert.Len(t, users, 1)
-		_, _, err := outsider.Moderate(t.Context(), "tea", "", room.ModerationRequest{Action: room.Lock})
+		_, _, err = outsider.Moderate(t.Context(), "tea", "", room.ModerationRequest{Action: room.Lock})
 		require.NoError(t, err)
 		c.Split(nil)
 		wait.Until(t, "the lock has reached the first node", func() bool { return nodes[0].IsLocked("tea") })
+	})
+}
+
+func TestRoomOfSilentOwnerIsNotEmpty(t *testing.T) {
+	inCluster(t, func(t *testing.T, c testCluster) {
+		nodes := c.start(t, "a", "b", "c")
+		openTea(t, "ana", nodes...)
+		synctest.Wait()
+		outsider := nodes[slices.IndexFunc(nodes, func(rooms *Rooms) bool { return rooms.find("tea") == nil })]
+		c.Split(map[string]int{"a": 1})
+		previewed := make(chan error, 1)
+		go func() {
+			_, err := outsider.Preview(t.Context(), "tea", room.JoinRequest{User: "ben"})
+			previewed <- err
+		}()
+		_, _, err := outsider.Roster(t.Context(), "tea")
+		require.ErrorIs(t, err, errOwnerUnavailable)
+		require.ErrorIs(t, <-previewed, errOwnerUnavailable)
+		wait.Until(t, "the standby responds", func() bool {
+			users, _, err := outsider.Roster(t.Context(), "tea")
+			require.True(t, err != nil || len(users) == 1, "the room seems empty")
+			return err == nil
+		})
 	})
 }
 

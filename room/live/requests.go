@@ -99,7 +99,7 @@ func (r *liveRoom) request(ctx context.Context, prepare func() (*request, error)
 	case err := <-q.result:
 		return err
 	default:
-		return UnavailableError("owner node is unavailable")
+		return errOwnerUnavailable
 	}
 }
 

@@ -27,7 +27,7 @@ type Rooms interface {
 	// FindUser returns a user's participant in this node's replica of a room, or the zero Person.
 	FindUser(name, user string) live.Person
 	// Roster returns a room's users in order of joining.
-	Roster(ctx context.Context, name string) ([]live.User, bool)
+	Roster(ctx context.Context, name string) ([]live.User, bool, error)
 	// Inspect returns a room's participants and their connection quality.
 	Inspect(ctx context.Context, name string) (live.Inspection, error)
 }

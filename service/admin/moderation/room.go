@@ -38,7 +38,10 @@ func (s *Service) closeRoom(ctx context.Context, c caller.Request, in caller.Roo
 	}
 	removed := 0
 	for range closeRounds {
-		people, _ := s.cfg.Rooms.Roster(ctx, name)
+		people, _, err := s.cfg.Rooms.Roster(ctx, name)
+		if err != nil {
+			return nil, err
+		}
 		before, ranks := removed, s.ranksOf(ctx, people)
 		// Hosts usually joined first. Removing them last prevents others from being promoted.
 		for _, p := range slices.Backward(people) {

@@ -76,6 +76,9 @@ type accessResult struct {
 	// Invitations of v0.1.0 or earlier, or from before the room was persistent, may work without being listed, until all
 	// invitations are revoked.
 	Unlisted bool `json:"unlisted,omitempty"`
+	// A node of the cluster did not respond, or runs v0.1.0, so connected users may be missing from `readers` and
+	// `participants`.
+	Incomplete bool `json:"incomplete,omitempty"`
 	// Up to 200, in the order of the values of `reason`.
 	Readers []readerObject `json:"readers"`
 	// The number of readers on all pages.
@@ -107,8 +110,11 @@ func (s *Service) roomAccess(ctx context.Context, c caller.Caller, in accessPara
 		if result.Unlisted, err = s.cfg.Grants.HasUnlisted(ctx, in.Room); err != nil {
 			return nil, err
 		}
-		inside := s.participantsOf(ctx, in.Room)
-		readers, err := s.readersOf(ctx, in.Room, ways, s.connected(ctx, in.Room, result.Everyone, inside))
+		// Hosts must be able to find and revoke a grant while a node is failing.
+		inside, err := s.participantsOf(ctx, in.Room)
+		connected, complete := s.connected(ctx, in.Room, result.Everyone, inside)
+		result.Incomplete = err != nil || !complete
+		readers, err := s.readersOf(ctx, in.Room, ways, connected)
 		if err != nil {
 			return nil, err
 		}
@@ -222,24 +228,27 @@ func (s *Service) readersOf(
 
 var rankNames = map[policy.Rank]string{policy.Moderator: "moderator", policy.Owner: "owner"}
 
-func (s *Service) participantsOf(ctx context.Context, name string) []identity.User {
-	roster, _ := s.cfg.Roster(ctx, name)
+func (s *Service) participantsOf(ctx context.Context, name string) ([]identity.User, error) {
+	roster, _, err := s.cfg.Roster(ctx, name)
 	users := make([]identity.User, len(roster))
 	for i, u := range roster {
 		users[i] = identity.User{ID: u.ID, Name: u.Name}
 	}
-	return users
+	return users, err
 }
 
 // connected lists the readers of whom only their session knows, unless everyone covers them.
-func (s *Service) connected(ctx context.Context, name, everyone string, inside []identity.User) []readerObject {
+func (s *Service) connected(
+	ctx context.Context, name, everyone string, inside []identity.User,
+) (_ []readerObject, complete bool) {
 	if everyone == "guests" {
-		return nil
+		return nil, true
 	}
 	ctx, cancel := context.WithTimeout(ctx, rpcTimeout)
 	defer cancel()
-	all := slices.Concat(
-		append(rpc.CallAll[[]readerObject](ctx, s.cfg.Hub.Nodes, kindBearers, name), s.localBearers(name))...)
+	others := len(s.cfg.Hub.Nodes.Others())
+	remote := rpc.CallAll[[]readerObject](ctx, s.cfg.Hub.Nodes, kindBearers, name)
+	all := append(slices.Concat(remote...), s.localBearers(name)...)
 	for _, u := range s.cfg.Listeners(ctx, name) {
 		if account, _ := s.cfg.Account(u.ID); account.Rank == 0 {
 			all = append(all, readerObject{User: u, Reason: byToken})
@@ -250,7 +259,7 @@ func (s *Service) connected(ctx context.Context, name, everyone string, inside [
 			all = append(all, readerObject{User: u, Reason: asPresent})
 		}
 	}
-	return all
+	return all, len(remote) >= others && ctx.Err() == nil
 }
 
 func (s *Service) localBearers(name string) (all []readerObject) {

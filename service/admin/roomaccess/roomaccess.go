@@ -69,7 +69,7 @@ type Config struct {
 	// Listeners lists who listens to a room from outside with a token of their own. It may wait for other nodes.
 	Listeners func(ctx context.Context, name string) []identity.User
 	// Roster lists who is in a room. It may wait for the room's owner node.
-	Roster func(ctx context.Context, name string) ([]live.User, bool)
+	Roster func(ctx context.Context, name string) ([]live.User, bool, error)
 }
 
 // Service is safe for concurrent use.

@@ -139,7 +139,10 @@ func (s *Service) admit(
 		return silenced[0], lines, nil
 	}
 	present := make(map[string]bool)
-	users, _ := s.cfg.Rooms.Roster(ctx, name)
+	users, _, err := s.cfg.Rooms.Roster(ctx, name)
+	if err != nil {
+		return who, nil, err
+	}
 	for _, user := range users {
 		present[user.ID] = true
 	}

@@ -26,7 +26,9 @@ type fakeRooms struct {
 	muted, banned string
 }
 
-func (r fakeRooms) Roster(context.Context, string) ([]live.User, bool) { return r.present, true }
+func (r fakeRooms) Roster(context.Context, string) ([]live.User, bool, error) {
+	return r.present, true, nil
+}
 
 func (r fakeRooms) Preview(_ context.Context, _ string, who room.JoinRequest) (live.Preview, error) {
 	if who.User == r.banned {

@@ -37,7 +37,7 @@ type Catalog interface {
 // Rooms describes occupied rooms. Methods with a context may query other nodes until it ends.
 type Rooms interface {
 	// Roster lists a room's users, or returns false if the room is not open.
-	Roster(ctx context.Context, name string) ([]live.User, bool)
+	Roster(ctx context.Context, name string) ([]live.User, bool, error)
 	// CreatedAt returns when a room opened, in Unix milliseconds, or 0 if it is not open.
 	CreatedAt(ctx context.Context, name string) int64
 	// Encrypted reports whether a room is end-to-end encrypted.

@@ -74,8 +74,8 @@ func (p *participant) Ended() { p.end(endWith(prompt.Goodbye, "left the room")) 
 
 // attend keeps the caller in a room, and in those that hosts move them to, and returns why that has ended.
 func (ss *session) attend(t ticket) error {
-	users, _ := ss.cfg.Rooms.Roster(ss.stay, t.Room)
-	name, muted, greeting, invited := t.Room, len(users) > muteAbove, prompt.Joined, &t
+	users, _, err := ss.cfg.Rooms.Roster(ss.stay, t.Room)
+	name, muted, greeting, invited := t.Room, err != nil || len(users) > muteAbove, prompt.Joined, &t
 	for {
 		p := &participant{
 			session: ss, name: name, ticket: invited, inviter: ss.cfg.Grants.IssuerOf(t.grant()).User,

@@ -27,7 +27,7 @@ type Config struct {
 	// Presence is nil if the nodes share no store.
 	Presence Presence
 	// Roster returns the users in a room on any node, or false if it is empty.
-	Roster func(ctx context.Context, room string) ([]live.User, bool)
+	Roster func(ctx context.Context, room string) ([]live.User, bool, error)
 	// IsPersistent reports whether a room exists while it is empty.
 	IsPersistent func(room string) bool
 	// IsListed reports whether lists may show a room and its participants to a viewer.

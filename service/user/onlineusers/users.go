@@ -66,7 +66,10 @@ func (s *Service) usersOfRoom(ctx context.Context, c caller.Request, name string
 	if outside && (room.IsCall(name) || !s.cfg.IsListed(name, c.Viewer())) {
 		return nil, wire.NotFound("no such room")
 	}
-	users, found := s.cfg.Roster(ctx, name)
+	users, found, err := s.cfg.Roster(ctx, name)
+	if err != nil {
+		return nil, err
+	}
 	if !found && !s.cfg.IsPersistent(name) {
 		return nil, wire.NotFound("no such room")
 	}

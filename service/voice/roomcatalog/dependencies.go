@@ -16,7 +16,7 @@ type Occupancy interface {
 	// Occupancy returns all occupied rooms by name, from a cache no older than age. Do not modify the result.
 	Occupancy(ctx context.Context, age time.Duration) map[string]*occupancy.Occupancy
 	// Roster lists a room's users, or returns false if the room is not open.
-	Roster(ctx context.Context, name string) ([]live.User, bool)
+	Roster(ctx context.Context, name string) ([]live.User, bool, error)
 	// Encrypted reports whether a room is end-to-end encrypted.
 	Encrypted(ctx context.Context, name string) bool
 	// Limit returns the server-wide participant limit per room; 0 means unlimited. It does not block.

@@ -160,7 +160,11 @@ func (r *Rooms) takeOver(ctx context.Context, c caller.Caller, name string) (ear
 		}
 		return c.Seat.Rules()
 	}
-	if people, found := r.cfg.Occupancy.Roster(ctx, name); found && len(people) > 0 && !c.Grants.Admin {
+	people, _, err := r.cfg.Occupancy.Roster(ctx, name)
+	if err != nil {
+		return room.Rules{}, err
+	}
+	if len(people) > 0 && !c.Grants.Admin {
 		return room.Rules{}, wire.Forbidden("room is occupied: only a host in it can make it persistent")
 	}
 	return room.Rules{}, nil

@@ -232,7 +232,11 @@ func (e *entry) checkBlocks(c caller.Caller, user, before, role string) error {
 
 // decideEphemeral assigns or revokes a role in an ephemeral room.
 func (r *Rooms) decideEphemeral(ctx context.Context, c caller.Caller, name, user, role string) error {
-	if people, found := r.cfg.Occupancy.Roster(ctx, name); !found || len(people) == 0 || room.IsCall(name) {
+	people, _, err := r.cfg.Occupancy.Roster(ctx, name)
+	if err != nil {
+		return err
+	}
+	if len(people) == 0 || room.IsCall(name) {
 		return wire.NotFound("room is empty and not persistent")
 	}
 	previous := r.cfg.Moderation.DecisionAbout(name, user)

@@ -289,3 +289,19 @@ test("a member leaves a room that is not private, and a reset name changes in op
   await expect(mention).toHaveText(/@ben-\d/u);
   await expect(ada.get("message-author").first()).toHaveText(/ben-\d/u);
 });
+
+test("a host is told when the list of readers may be incomplete", async ({ person, server }) => {
+  const ada = await person("Ada", { viewport });
+  await ada.page.routeWebSocket(/\/v1\/signal/, (socket) => {
+    const marked = (frame: string) => frame.replace('"readers":[', '"incomplete":true,"readers":[');
+    socket.connectToServer().onMessage((frame) => socket.send(marked(String(frame))));
+  });
+  await new House(server).settle(ada);
+  await ask(ada.page, [["make_room", { name: "vault", enter: "members" }]]);
+  await openSection(ada, "readers");
+  await expect(ada.get("access-incomplete")).toContainText("people may be missing");
+  await ada.get("room-access").click();
+  await ada.get("room-enter-invited").check();
+  await ada.get("save-room").click();
+  await expect(ada.get("confirm-dialog").getByRole("alert")).toContainText("people may be missing");
+});

@@ -14,13 +14,15 @@
     stay: readonly RoomReader[];
     /** The room has more readers than are listed here. */
     partial: boolean;
+    /** The server could not find out everybody who is connected. */
+    incomplete: boolean;
     /** The change keeps the user out too. */
     losesAccess: boolean;
     /** Gets no choice if the user cancels. */
     onanswer: (choice?: Choice) => void;
   }
   /** Says which links end and who stays when a room admits fewer people, and lets the host change both. */
-  let { room, to, ending, stay, partial, losesAccess, onanswer }: Props = $props();
+  let { room, to, ending, stay, partial, incomplete, losesAccess, onanswer }: Props = $props();
   const { language, titles } = usePage();
   const home = useHome();
   const people = usePeople();
@@ -45,6 +47,7 @@
 >
   {#if narrows(room, to) && excludes(to)}<small>{t.excludeText}</small>{/if}
   {#if losesAccess}<strong role="alert" data-testid="locks-out">{t.locksOut}</strong>{/if}
+  {#if incomplete}<strong role="alert" data-testid="access-incomplete">{t.incomplete}</strong>{/if}
   <GrantChoices grants={ending} room={room.name} bind:chosen={kept} />
   {#if stay.length > 0}
     <fieldset>

@@ -103,6 +103,7 @@
 {/snippet}
 
 <FormError text={attempt.problem} />
+{#if access?.incomplete}<FormError text={t.incomplete} testid="access-incomplete" />{/if}
 <ConfirmWithLinks bind:this={withLinks} />
 {#if access}
   {@const shown = access}

@@ -110,16 +110,17 @@
     const stay = staying(access, from, to).filter(({ user }) => user.id !== home.account?.id);
     const ending = endingGrants(access, home.account, from, to);
     const partial = stay.length > maxListed;
+    const { incomplete = false } = access;
     const endsLinks = access.grants.some(
       (grant) => (narrows(from, to) && grant.kind !== "stream_key") || losesRights(access, grant.by, to),
     );
     const losesAccess = locksOut(access, home.account, room, to);
     const known = [...(access.participants ?? []), ...access.readers.map(({ user }) => user)];
     const before = to.enter === "invited" ? new Set(known.map(({ id }) => id)) : undefined;
-    if (!endsLinks && !losesAccess && stay.length === 0) return { ...nothing, before };
+    if (!endsLinks && !losesAccess && !incomplete && stay.length === 0) return { ...nothing, before };
     const choice = await new Promise<Choice | undefined>(
       (onanswer) =>
-        (narrowing = { room: from, to, ending, stay: stay.slice(0, maxListed), partial, losesAccess, onanswer }),
+        (narrowing = { room: from, to, ending, stay: stay.slice(0, maxListed), partial, incomplete, losesAccess, onanswer }),
     ).finally(() => (narrowing = undefined));
     return choice && { ...choice, before };
   }

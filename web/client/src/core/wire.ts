@@ -1923,6 +1923,11 @@ export interface RoomAccess {
    * being listed, until all invitations are revoked.
    */
   readonly unlisted?: true;
+  /**
+   * A node of the cluster did not respond, or runs v0.1.0, so connected users may be missing from
+   * `readers` and `participants`.
+   */
+  readonly incomplete?: true;
   /** Up to 200, in the order of the values of `reason`. */
   readonly readers: readonly RoomReader[];
   /** The number of readers on all pages. */

@@ -12,6 +12,7 @@ export const access = {
   },
   unlisted:
     "Older invites and those from the command line may still work, and aren’t listed until their next use. To end them, choose “Revoke all guest invites”.",
+  incomplete: "Part of the server didn’t respond, so some people may be missing here. Check again in a moment.",
   tokens: "Whoever runs the server can also let people in with an API key.",
   ways: "Invites and links",
   noWays: "No invites or links.",
