@@ -118,6 +118,7 @@ func TestBanCoversAllCallsOfANumber(t *testing.T) {
 			t.Parallel()
 			o := newOffice(t, nil).open()
 			first, second := o.join("+15550101234"), o.join("+15550101234")
+			second.wantPrompts(prompt.Joined)
 			ban(o, first.User)
 			second.wantFarewell(prompt.Removed)
 			assert.Equal(t, "banned", o.host.WantLeft(second.ID).Reason)

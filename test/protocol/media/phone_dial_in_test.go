@@ -102,6 +102,7 @@ func TestServerWideBanEndsACall(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t, nil).open()
 	c := o.join("+15550101234")
+	c.wantPrompts(prompt.Joined) // a ban before the greeting refuses the call instead
 	backend := o.HTTPClient("")
 	backend.Key = testclient.TestKey.Flag()
 	require.NoError(t, backend.Call(wait.Context(t), "ban_user", map[string]string{"user": c.User}, nil))
