@@ -77,6 +77,12 @@ test("a whisper reaches only its recipient, is labeled, and has one-click reply"
     await expect(cleo.get("whisper-message")).toHaveCount(0);
   });
 
+  await test.step("the message after a pasted /w is private too", async () => {
+    await ada.say("one more thing");
+    await expect(ben.get("whisper-message").last()).toContainText("one more thing");
+    await ada.get("chat-input").press("Escape");
+  });
+
   await test.step("the / menu lists /w, and an unknown command is posted only after confirmation", async () => {
     const field = ada.get("chat-input");
     await field.fill("/");

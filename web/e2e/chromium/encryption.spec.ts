@@ -61,6 +61,7 @@ test("an encrypted room: one switch, a link, and nothing that the server can rea
 
   await test.step("chat has its history, and a whisper reaches only its recipient", async () => {
     await ada.say("/w Ben for your eyes only");
+    await ada.get("whisper-cancel").click();
     await ada.say("said to everyone");
     for (const someone of [ben, cleo]) {
       await someone.openChat();
@@ -85,6 +86,7 @@ test("a whisper stays in the chat when the room's first message follows it", asy
   await ben.enter(room, "muted", key);
   await expect(ada.get("encryption")).toContainText("Encrypted");
   await ada.say("/w Ben for your eyes only");
+  await ada.get("whisper-cancel").click();
   await ben.openChat();
   await expect(ben.get("whisper-message")).toBeVisible();
   await ada.say("said to everyone");

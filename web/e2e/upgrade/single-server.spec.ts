@@ -35,6 +35,7 @@ test("open tabs outlast the upgrade of a single server", async ({ person, server
   for (const someone of [ada, ben]) await meeting.admit(someone);
   await changeSettings(ada);
   await ben.say("/w Ada between us");
+  await ben.get("chat-input").press("Escape");
   const directMessage = ada.get("message-row").filter({ hasText: "between us" });
   await expect(directMessage).toHaveCount(1);
   await ada.get("chat-input").fill("half a sen");

@@ -177,9 +177,10 @@ export class RoomChat extends Chat {
     this.#unseen = unseen;
   }
 
-  /** Sends to the room or to one user. A failed message stays for retry. */
+  /** Sends to the room or to one user, who then gets the next messages too. A failed message stays for retry. */
   send(text: string, to: Recipient | null = null, files: readonly Upload[] = []): void {
     if (!to) return this.sendMessage(text, files);
+    if (this.#target?.user !== to.user) this.#target = { user: to.user, name: to.name };
     const { user, name } = this.#room.self;
     // The local clock may be wrong, so sort it last until the server assigns a time.
     const time = Math.max(Date.now(), this.entries.at(-1)?.time ?? 0);
