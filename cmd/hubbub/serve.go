@@ -402,7 +402,8 @@ func warnAboutConfig(cfg *settings.Server, log *slog.Logger) {
 	case len(cfg.APIKey) == 0 && (!cfg.Public() || cfg.AllowGuests): // a public server generates a key
 		log.Warn("guest mode: anyone who can reach this address can join any room", "listen", cfg.Listen)
 	case cfg.AllowGuests:
-		log.Warn("guests allowed: clients without a token can join any room", "listen", cfg.Listen)
+		log.Warn("guests allowed: clients without a token can join any room that is not private or for members, "+
+			"and read its history", "listen", cfg.Listen)
 	}
 	if len(cfg.Proxies()) > 0 && cfg.TURNListen == "" && !cfg.Secure() {
 		log.Warn("no TURN behind the proxy: clients on HTTPS-only networks will get no media",

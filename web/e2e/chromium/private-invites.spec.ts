@@ -88,6 +88,17 @@ test("an invite to a text room opens no microphone", async ({ person, server }) 
 test.describe("on a server without guests", () => {
   test.use({ serverOptions: { flags: [`--api-key=test:${"s".repeat(32)}`] } });
 
+  test("a new room is for members, so that admitting guests later does not open it", async ({ person, server }) => {
+    const ada = await person("Ada", { viewport });
+    await new House(server).settle(ada);
+    await ada.get("new-room").click();
+    await ada.get("new-room-name").fill("kitchen");
+    await expect(ada.get("room-enter-link")).toHaveCount(0);
+    await ada.get("make-room").click();
+    await expect(ada.page).toHaveURL(`${server.url}/r/kitchen`);
+    expect(await ask(ada.page, [["rooms", {}]])).toMatchObject([{ rooms: [{ lasting: { enter: "members" } }] }]);
+  });
+
   test("a member signs out, and signs in from a working or revoked invite", async ({ person, server }) => {
     const [ada, ben] = [await person("Ada"), await person("Ben", { viewport })];
     const house = new House(server);

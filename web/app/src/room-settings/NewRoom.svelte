@@ -10,7 +10,7 @@
   import Modal from "../ui/Modal.svelte";
   import FormError from "../ui/FormError.svelte";
   import { accessIn, createNamed, isDuplicate } from "./new-room";
-  import RoomFields, { defaultPolicy } from "./RoomFields.svelte";
+  import RoomFields, { defaultPolicy, type RoomPolicy } from "./RoomFields.svelte";
 
   let { category = "", onclose }: { category?: string | undefined; onclose: () => void } = $props();
   const { keys, language } = usePage();
@@ -19,8 +19,9 @@
   const t = $derived(language.t.house.room);
   const attempt = new FormRequest(() => language.t.account.problem);
   let typed = $state("");
+  const enter = connection.home?.guests === false ? "members" : defaultPolicy.enter;
   // svelte-ignore state_referenced_locally -- initial value
-  let terms = $state({ ...defaultPolicy, category });
+  let terms = $state<RoomPolicy>({ ...defaultPolicy, enter, category });
   let encrypted = $state(false);
   let tried = $state(false);
   let form: HTMLFormElement;

@@ -68,13 +68,13 @@
   const home = useHome();
   const words = $derived(language.t.organize);
   const categories = $derived(new Set([...home.rooms.values()].flatMap(({ lasting }) => lasting?.category || [])));
-  /** If the server admits only invited guests, "link" and "members" are equivalent. */
+  /** While the server admits only invited guests, "link" adds nobody, but would open the room once that changes. */
   const closed = $derived(connection.home?.guests === false);
   // svelte-ignore state_referenced_locally -- initial value
-  const redundant = terms.enter === "members" ? "link" : "members";
+  const initial = terms.enter;
   const offered = $derived(
     (["link", "members", "invited"] as const).filter(
-      (value) => !closed || value !== redundant || value === terms.enter,
+      (value) => !closed || value !== "link" || value === initial || value === terms.enter,
     ),
   );
   const enters = $derived(

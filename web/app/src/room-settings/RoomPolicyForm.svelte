@@ -120,7 +120,16 @@
     if (!endsLinks && !losesAccess && !incomplete && stay.length === 0) return { ...nothing, before };
     const choice = await new Promise<Choice | undefined>(
       (onanswer) =>
-        (narrowing = { room: from, to, ending, stay: stay.slice(0, maxListed), partial, incomplete, losesAccess, onanswer }),
+        (narrowing = {
+          room: from,
+          to,
+          ending,
+          stay: stay.slice(0, maxListed),
+          partial,
+          incomplete,
+          losesAccess,
+          onanswer,
+        }),
     ).finally(() => (narrowing = undefined));
     return choice && { ...choice, before };
   }

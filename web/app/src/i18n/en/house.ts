@@ -91,7 +91,10 @@ export const house = {
     enters: {
       link: { label: "Anyone with the link", hint: "Includes guests without an account." },
       /** The same where guests need an invitation everywhere. */
-      here: { label: "Everyone on this server", hint: "Server members, and guests you invite to this room." },
+      here: {
+        label: "Everyone on this server",
+        hint: "Server members and guests you invite. If the server is opened to all guests, this room is too.",
+      },
       members: { label: "Server members", hint: "Anyone with an account, and guests you invite." },
       invited: {
         label: "Private room",

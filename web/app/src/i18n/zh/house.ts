@@ -84,7 +84,10 @@ export const house: typeof en.house = {
     enter: "谁可以加入？",
     enters: {
       link: { label: "获得链接的任何人", hint: "包括没有账户的访客。" },
-      here: { label: "此服务器的所有人", hint: "服务器成员，以及您邀请到此房间的访客。" },
+      here: {
+        label: "此服务器的所有人",
+        hint: "服务器成员和您邀请的访客。如果服务器日后向所有访客开放，此房间也会随之开放。",
+      },
       members: { label: "服务器成员", hint: "所有拥有账户的人，以及您邀请的访客。" },
       invited: { label: "私密房间", hint: "只有您添加或邀请的人，以及服务器的所有者和管理员，才能加入和查看消息。" },
     },
