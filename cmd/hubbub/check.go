@@ -13,7 +13,7 @@ import (
 
 // checkCommand diagnoses connectivity from this machine to a server.
 type checkCommand struct {
-	URL string `arg:"" name:"url" help:"The server's URL, or an invitation link, which is then checked too."`
+	URL string `arg:"" name:"url" help:"The server's URL, or a guest invite, which is then checked too."`
 }
 
 // Run prints one line per step. It fails if voice does not work from this machine.

@@ -173,6 +173,7 @@ func TestCheckReportsProblems(t *testing.T) {
 		"valid":        {believing, link, 0, []string{"ok  certificate", "ok  clock", "ok  WebSocket", "ok  UDP", "ok  TCP", "ok  TURN"}},
 		"untrusted CA": {nil, link, exitFailed, []string{"NO  certificate", "issuer is not trusted"}},
 		"not invited":  {believing, "https://" + i.address(), 0, []string{"ok  WebSocket", "invitation required", "ok  UDP", "ok  TCP", "ok  TURN"}},
+		"sign-up link": {believing, "https://" + i.address() + "/join#SECRET", 0, []string{"ok  WebSocket", "ok  UDP"}},
 		"unreachable":  {nil, "https://" + closedAddress(t), exitFailed, []string{"NO  port", "firewall"}},
 		"no address":   {nil, "https:///", exitFailed, nil},
 		"over http":    {believing, redirecting.URL, 0, []string{"ok  page         redirects to https://" + i.address(), "ok  certificate", "ok  WebSocket"}},

@@ -3,7 +3,6 @@
 package check
 
 import (
-	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -70,7 +69,7 @@ func Run(ctx context.Context, cfg Config, report func(Finding)) (ok bool, err er
 	}
 	scheme, host, _ := strings.Cut(link.Server, "://")
 	r := &run{Config: cfg, page: &url.URL{Scheme: scheme, Host: host}, report: report}
-	r.token = cmp.Or(link.Token, link.Secret)
+	r.token = link.Token // the secret of a sign-up link admits no connection
 	if r.Dial == nil {
 		r.Dial = new(net.Dialer).DialContext
 		r.resolve = true
