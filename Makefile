@@ -165,6 +165,11 @@ REAL_TIME := hubbub/test/protocol/media
 # test/sizes belongs to `make sizes`.
 TESTED = $(filter-out hubbub/test/sizes,$(shell go list ./...))
 
+# These run only with ALL=yes, or when GO_TESTS names them: clusters of processes, the comparison with every release,
+# the benchmark tool, and frozen features. Even a package whose tests are skipped takes seconds to compile and link.
+SLOW_PACKAGES := $(addprefix hubbub/,test/blackbox/cluster test/compatibility test/protocol/media cmd/bench% \
+	cmd/internal/backup% cmd/internal/chat% $(addprefix service/media/,broadcast% caption% phone% recording% transcript%))
+
 # Tests mostly wait, so more packages run in parallel than there are CPUs. `go list -export` compiles everything
 # first, without linking, so that compilation does not starve the media tests.
 .PHONY: test-go
@@ -178,7 +183,7 @@ else ifneq ($(ALL),)
 	$(WITH_CGO) $(GO_TEST) $(RACE) -p=3 $(filter-out $(WITHOUT_RACE) $(REAL_TIME),$(TESTED)) && wait $$! || { wait; exit 1; }
 	$(WITH_CGO) $(GO_TEST) $(RACE) -parallel=4 $(REAL_TIME)
 else
-	$(GO_TEST) -p=5 $(WITH_SERVER) $(filter-out $(WITH_SERVER),$(TESTED))
+	$(GO_TEST) -p=5 $(filter-out $(SLOW_PACKAGES),$(WITH_SERVER) $(filter-out $(WITH_SERVER),$(TESTED)))
 endif
 
 .PHONY: test-web

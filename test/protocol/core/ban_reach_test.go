@@ -11,6 +11,7 @@ import (
 	"hubbub/test/helpers/inprocess"
 	"hubbub/test/helpers/scenario"
 	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 func TestBanKeepsOutThoseWhomTheUserLetIn(t *testing.T) {
@@ -95,6 +96,7 @@ func TestDecisionAboutAGuestWhoHasLeftCoversTheirAddress(t *testing.T) {
 }
 
 func TestBannedAccountCannotReturnAsAGuest(t *testing.T) {
+	wait.Slow(t)
 	disable := func(params object) func(*person, string) {
 		return func(owner *person, user string) {
 			params["user"], params["state"] = user, "disabled"

@@ -116,6 +116,7 @@ func stateOf(t *testing.T, err error) string {
 var refreshing = openid.Behavior{Refreshes: true}
 
 func TestDisabledUserLosesAccessWithinInterval(t *testing.T) {
+	wait.Slow(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
 		behavior openid.Behavior
@@ -219,6 +220,7 @@ func TestProviderEndsLinksWhereItIsSureOrToldTo(t *testing.T) {
 }
 
 func TestProviderFailureKeepsUsersSignedIn(t *testing.T) {
+	wait.Slow(t)
 	t.Parallel()
 	healthy := openid.Behavior{Refreshes: true, InUserInfo: []string{"groups"}}
 	failing := func(refresh, userInfo *openid.Failure) func(*sso) {
@@ -277,6 +279,7 @@ func TestNonstandardRejectionExpiresAtMaxAge(t *testing.T) {
 }
 
 func TestSignInWithoutRefreshTokenExpires(t *testing.T) {
+	wait.Slow(t)
 	testSSO(t, openid.Behavior{}, nil, func(t *testing.T, s *sso) {
 		mira := s.enter("mira", "1")
 		require.Contains(t, s.log.String(), "offline_access")
@@ -331,6 +334,7 @@ func TestLegacySignInsExpireAtMaxAge(t *testing.T) {
 }
 
 func TestManagedAccountCannotBypassProvider(t *testing.T) {
+	wait.Slow(t)
 	testSSO(t, refreshing, nil, func(t *testing.T, s *sso) {
 		boss := s.browser()
 		boss.signUp("ada", s.owner)

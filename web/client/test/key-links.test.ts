@@ -10,6 +10,7 @@ import { hasRoomKey, redactRoomKeys, withoutRoomKeys } from "../src/keylink/find
 import { parseRoomLink } from "../src/keylink/room-link.js";
 import { fakeBrowser } from "./fakes/browser.js";
 import { FakeServer } from "./fakes/server.js";
+import { cases } from "./properties.js";
 
 const key = "Zk3_pQ7x-Lm9aB2cVt8RhQ";
 const address = "https://voice.example/r/plans";
@@ -41,7 +42,7 @@ describe("the recognizer", () => {
       (text) => `https://www.google.com/url?q=${encodeURIComponent(text)}&sa=D`,
       (text) => `see <${text}>.`,
     ];
-    for (let i = 0; i < 1_000; i++) {
+    for (let i = 0; i < cases(1_000); i++) {
       const key = randomText(random, 16);
       let text = `${address}#k=${key}`;
       for (let depth = random(4); depth > 0; depth--) text = encodings[random(encodings.length)]!(text);
@@ -52,7 +53,7 @@ describe("the recognizer", () => {
 
   it("holds back a link from the first character of its key, wherever the line is broken", () => {
     const random = seeded(2);
-    for (let i = 0; i < 1_000; i++) {
+    for (let i = 0; i < cases(1_000); i++) {
       const typed = `${address}#k=${randomText(random, 16).slice(0, 1 + random(22))}`;
       const at = random(typed.length);
       expect(hasRoomKey(typed, []), typed).toBe(true);
@@ -64,7 +65,7 @@ describe("the recognizer", () => {
   it("passes tokens and ciphertext", () => {
     const random = seeded(3);
     const known = [randomText(random, 16), "planningplanningplanng"];
-    const texts = Array.from({ length: 4_000 }, (_, i) => {
+    const texts = Array.from({ length: cases(4_000) }, (_, i) => {
       return ["", "e2ee1:", "call:", "planning-"][i % 4] + randomText(random, 8 + random(100));
     });
     expect(texts.filter((text) => hasRoomKey(text, known))).toEqual([]);
