@@ -2,7 +2,7 @@
 const { HUBBUB, TOKEN: token, ROOM: room = "lobby" } = process.env;
 
 function run(resume) {
-  const socket = new WebSocket(`${HUBBUB.replace(/^http/, "ws")}/v1/signal`);
+  const socket = new WebSocket(new URL("/v1/signal", HUBBUB.replace(/^http/, "ws")));
   const send = (method, params) => socket.send(JSON.stringify({ jsonrpc: "2.0", id: method, method, params }));
   let heard = []; // frames of 20 ms: 16-bit mono PCM
   socket.binaryType = "arraybuffer";

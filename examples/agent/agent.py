@@ -1,7 +1,8 @@
 """A voice agent that repeats what it hears. It needs the package `websockets`."""
 import asyncio, json, os, sys, websockets
 
-URL, TOKEN, ROOM = "ws" + os.environ["HUBBUB"][4:] + "/v1/signal", os.environ["TOKEN"], os.getenv("ROOM", "lobby")
+URL = "ws" + os.environ["HUBBUB"][4:].rstrip("/") + "/v1/signal"
+TOKEN, ROOM = os.environ["TOKEN"], os.getenv("ROOM", "lobby")
 
 
 async def main(resume=""):

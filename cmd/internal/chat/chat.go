@@ -176,7 +176,7 @@ func post(ctx context.Context, s *session.Session, channel string, in io.Reader,
 			)
 		}
 		return fmt.Errorf(
-			"%s is an empty ephemeral room, so the message would be lost. Create it first with \"New room\" in the web app",
+			"%s is an empty temporary room, so the message would be lost. Create it first with \"New room\" in the web app",
 			p.Name,
 		)
 	}

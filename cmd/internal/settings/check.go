@@ -305,7 +305,7 @@ func (s *Server) checkFiles() error {
 func checkAddress(address string) error {
 	_, port, err := net.SplitHostPort(address)
 	if err != nil {
-		return fmt.Errorf("expected HOST:PORT: %w", err)
+		return fmt.Errorf("expected HOST:PORT, such as 127.0.0.1:8080 or [::1]:8080, but got %q", address)
 	}
 	if _, err := strconv.ParseUint(port, 10, 16); err != nil {
 		return fmt.Errorf("expected a port of 0 to 65535 but got %q", port)

@@ -124,6 +124,7 @@ test("pasted images are renamed, and folders are distinguished from empty files"
 
 test.each([
   [413, "too_large", "too_many_pixels"],
+  [413, "protocol", "proxy_limit"],
   [415, "invalid", "uncleaned"],
   [507, "storage_full", "full"],
   [0, "unreadable", "unreadable"],

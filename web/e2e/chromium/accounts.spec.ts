@@ -153,6 +153,18 @@ test("the account dialogs are accessible in light and dark themes", async ({ per
   await expectAccessible(ada.page);
 });
 
+test("spaces around a username are ignored, and an unused address is a temporary room", async ({ person, server }) => {
+  const ada = await person("Ada");
+  await ada.page.goto(await ownerLink(server));
+  await ada.get("new-login").fill("ada ");
+  await makeAccount(ada);
+  await ada.get("server-name-field").fill("The Tea House");
+  await ada.get("save-server").click();
+  await expect(ada.get("home")).toBeVisible();
+  await ada.page.goto(`${server.url}/r/lunch`);
+  await expect(ada.page.getByText("This is a temporary room.")).toBeVisible();
+});
+
 test("a members-only room rejects guests until the host opens it", async ({ person, server }) => {
   const [ada, ben] = [await person("Ada"), await person("Ben")];
   await becomeOwner(ada, server);

@@ -35,7 +35,8 @@
   const offered = $derived(connection.home?.passkeys === true && canUsePasskeys());
 
   // svelte-ignore state_referenced_locally -- initial value
-  let login = $state(account.login);
+  let written = $state(account.login);
+  const login = $derived(written.trim());
   let password = $state("");
   let current = $state("");
   let tried = $state(false);
@@ -107,7 +108,7 @@
   <Field
     label={t.field.login}
     testid="change-login"
-    bind:value={login}
+    bind:value={written}
     problem={tried && !isLogin(login) ? t.field.loginWrong : undefined}
     maxlength={32}
     autocomplete="username"

@@ -26,7 +26,7 @@
   let name = $state(page.name);
   /** The username as typed. Until then it is derived from the name. */
   let written = $state<string>();
-  const login = $derived(written ?? toLogin(name));
+  const login = $derived(written?.trim() ?? toLogin(name));
   let password = $state("");
   let tried = $state(false);
   const errors = $derived({
@@ -73,7 +73,7 @@
   <Field
     label={t.field.login}
     testid="new-login"
-    bind:value={() => login, (value) => (written = value)}
+    bind:value={() => written ?? login, (value) => (written = value)}
     hint={t.field.loginHint}
     problem={visibleErrors.login}
     maxlength={32}

@@ -201,10 +201,11 @@
       </div>
     {/if}
   {:else if missing && !isShut && !keys.isUnusable(name)}
+    {@const noHistory = room?.lasting ? t.keepsNothing : t.temporary}
     <div class="nothing">
       <Icon name={missing === "closed" ? "lock" : missing === "ephemeral" ? "speaker" : "alert"} size={40} />
       <p>
-        <strong>{missing === "closed" ? t.closed : missing === "ephemeral" ? t.keepsNothing : t.unavailable}</strong>
+        <strong>{missing === "closed" ? t.closed : missing === "ephemeral" ? noHistory : t.unavailable}</strong>
       </p>
       {#if missing !== "unavailable"}<p>{missing === "closed" ? t.closedHint : t.keepsNothingHint}</p>{/if}
     </div>

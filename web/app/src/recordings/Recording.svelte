@@ -7,6 +7,7 @@
   import Icon from "../ui/Icon.svelte";
   import { usePlayback } from "./playback.svelte";
   import { MultitrackPlayer } from "./multitrack-player.svelte";
+  import { isScreenTrack } from "./track-name";
 
   interface Props {
     file: PostFile;
@@ -29,7 +30,7 @@
   let failed = $state(false);
   const allowed = $derived(files.url(file) !== "");
   const names = $derived(
-    about.speakers.map(({ user, screen }) => (screen ? t.screen(people.label(user)) : people.label(user))),
+    about.speakers.map((one) => (isScreenTrack(one) ? t.screen(people.label(one.user)) : people.label(one.user))),
   );
   const clock = (seconds: number) => duration(seconds * 1000);
   const part = $derived(talk ? talk.time / Math.max(0.001, talk.length) : 0);

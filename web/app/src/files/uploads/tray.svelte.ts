@@ -8,7 +8,15 @@ export const maxPendingFiles = 50;
 
 /** Why an upload was rejected. */
 export type UploadError =
-  "too_large" | "too_many_pixels" | "unreadable" | "uncleaned" | "full" | "server_full" | "unreachable" | "failed";
+  | "too_large"
+  | "proxy_limit"
+  | "too_many_pixels"
+  | "unreadable"
+  | "uncleaned"
+  | "full"
+  | "server_full"
+  | "unreachable"
+  | "failed";
 
 /** An unsent voice message. */
 export interface Recorded {
@@ -162,8 +170,8 @@ export class Tray {
 export function toUploadError({ code, reason, data }: Pick<HubbubError, "code" | "reason" | "data">): UploadError {
   if (code === 507) return data["serverFull"] ? "server_full" : "full";
   if (reason === "unreadable") return "unreadable";
-  // The byte size was checked before uploading, so 413 means too many pixels.
-  if (code === 413) return "too_many_pixels";
+  // The byte size was checked before uploading, so our 413 means too many pixels. A proxy's has no such reason.
+  if (code === 413) return reason === "too_large" ? "too_many_pixels" : "proxy_limit";
   if (code === 415) return "uncleaned";
   return code === 0 ? "unreachable" : "failed";
 }

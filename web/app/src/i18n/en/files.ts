@@ -18,6 +18,7 @@ export const files = {
   ready: "ready",
   refusal: {
     too_large: (most: string) => `File too large. The limit is ${most}.`,
+    proxy_limit: () => "File too large for this server’s proxy. Tell whoever runs the server.",
     too_many_pixels: () => "Image resolution is too high. Try a smaller copy.",
     unreadable: () => "Couldn’t read the file. Was it moved or changed?",
     uncleaned: () => "Not uploaded: its location data couldn’t be removed.",

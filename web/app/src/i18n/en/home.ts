@@ -37,6 +37,7 @@ export const home = {
   accountDeleted: "This account was deleted.",
   emptyConversation: (name: string) => `This is the start of your conversation with ${name}.`,
   keepsNothing: "Message history is off in this room.",
+  temporary: "This is a temporary room. It ends when everyone has left.",
   keepsNothingHint: "Join voice to talk and chat.",
   closed: "You don’t have access to this room.",
   conversationGone: "You’re not in this conversation. You may have been removed from it.",

@@ -16,6 +16,7 @@ export const files: typeof en.files = {
   ready: "已就绪",
   refusal: {
     too_large: (most) => `文件过大，上限为 ${most}。`,
+    proxy_limit: () => "文件超出了此服务器代理的大小限制，请告知服务器的运营者。",
     too_many_pixels: () => "图片分辨率过高，请缩小后重试。",
     unreadable: () => "无法读取文件，它可能已被移动或修改。",
     uncleaned: () => "无法移除位置信息，文件未上传。",

@@ -35,6 +35,7 @@ export const home: typeof en.home = {
   accountDeleted: "该账户已注销。",
   emptyConversation: (name) => `您和 ${name} 的对话从这里开始。`,
   keepsNothing: "此房间不保留消息记录。",
+  temporary: "这是一个临时房间，所有人离开后即结束。",
   keepsNothingHint: "加入语音即可通话和聊天。",
   closed: "您没有此房间的访问权限。",
   conversationGone: "您不在此对话中，可能已被移出。",
