@@ -305,3 +305,33 @@ test("a host is told when the list of readers may be incomplete", async ({ perso
   await ada.get("save-room").click();
   await expect(ada.get("confirm-dialog").getByRole("alert")).toContainText("people may be missing");
 });
+
+test("deleting a private room leaves no call that others could see", async ({ person, server }) => {
+  const [ada, ben, cleo] = [
+    await person("Ada", { viewport }),
+    await person("Ben", { viewport }),
+    await person("Cleo", { viewport }),
+  ];
+  const house = new House(server);
+  for (const member of [ada, ben, cleo]) await house.settle(member);
+  await ask(ben.page, [
+    ["make_room", { name: "surprise", enter: "invited" }],
+    ["set_room_role", { room: "surprise", user: await idOf(cleo), role: "speaker" }],
+  ]);
+  for (const member of [ada, ben, cleo]) {
+    await member.page.goto(`${server.url}/r/surprise`);
+    await member.get("join-voice").click();
+    await member.expectConnected();
+  }
+  await ben.get("room-settings").click();
+  await ben.get("remove-room").click();
+  await expect(ben.get("confirm-dialog")).toContainText("disconnected");
+  await ben.get("remove-room-for-ever").click();
+  await expect(ben.get("remove-room-problem"), "an owner outranks the host").toContainText("leave voice first: Ada.");
+
+  await ada.get("leave").click();
+  await expect.poll(() => ask(ben.page, [["rooms", {}]])).toMatchObject([{ rooms: [{ participants: 1 }] }]);
+  await ben.get("remove-room").click();
+  await ben.get("remove-room-for-ever").click();
+  await expect.poll(() => ask(ada.page, [["rooms", {}]])).toEqual([{ rooms: [] }]);
+});

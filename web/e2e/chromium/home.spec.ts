@@ -403,6 +403,7 @@ test("the host of an ephemeral room makes it persistent in its settings", async 
   await expect(ben.get("room-settings")).toHaveCount(0);
 
   await ada.get("room-settings").click();
+  await expect(ada.get("room-settings-dialog")).toContainText("its chat starts empty");
   await ada.get("keep-room").click();
   await expect(ada.get("room-title-field")).toHaveValue("porch");
   await ada.get("page-close").click();

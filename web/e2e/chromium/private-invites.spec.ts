@@ -99,6 +99,14 @@ test.describe("on a server without guests", () => {
     expect(await ask(ada.page, [["rooms", {}]])).toMatchObject([{ rooms: [{ lasting: { enter: "members" } }] }]);
   });
 
+  test("Invite in an unused room says how to become its host", async ({ person, server }) => {
+    const [ada, ben] = [await person("Ada"), await person("Ben", { viewport })];
+    const house = new House(server);
+    for (const member of [ada, ben]) await house.settle(member, "/r/brunch");
+    await ben.page.getByRole("button", { name: "Invite" }).click();
+    await expect(ben.get("invite-words")).toContainText("join voice first");
+  });
+
   test("a member signs out, and signs in from a working or revoked invite", async ({ person, server }) => {
     const [ada, ben] = [await person("Ada"), await person("Ben", { viewport })];
     const house = new House(server);

@@ -54,6 +54,8 @@
     if (offersMembers) return accessText.privateRoom;
     if (!link) return attempt.problem ? "" : t.makingLink;
     const { audience: opens } = link;
+    const isUnused = navigation.room !== room && !home.rooms.has(room);
+    if (isUnused && opens.for !== "anyone") return accessText.joinToInvite;
     if (opens.for === "members") return t.opensForMembers;
     if (opens.for === "chosen") return t.opensForChosen;
     if (opens.until === undefined) return t.opensForAnyone;

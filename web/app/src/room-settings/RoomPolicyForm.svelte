@@ -8,10 +8,10 @@
   import { useConnection, useHome, usePage } from "../state/context";
   import { toName } from "../text/display-name";
   import Field from "../ui/Field.svelte";
-  import Icon from "../ui/Icon.svelte";
   import FormError from "../ui/FormError.svelte";
   import { guardUnsaved, SharedEdits } from "../state/unsaved.svelte";
   import SaveBar from "../ui/SaveBar.svelte";
+  import DeleteRoom from "./DeleteRoom.svelte";
   import {
     endingGrants,
     excludes,
@@ -40,7 +40,6 @@
   const confirm = useConfirm();
   const t = $derived(language.t.house.room);
   const attempt = new FormRequest(() => language.t.account.problem);
-  const removal = new FormRequest(() => language.t.account.problem);
   /** A save overrides it, because the room list follows later. */
   let saved = $derived(room);
   const edits = new SharedEdits(
@@ -143,16 +142,6 @@
         : { ...shorten, title: shorten.title(name), text: shorten.text(days) },
     );
   }
-
-  async function remove() {
-    const { name, title = name } = room;
-    const words = language.t.confirm.deleteRoom;
-    if (!(await confirm({ ...words, title: words.title(title), testid: "remove-room-for-ever" }))) return;
-    if (!(await removal.run(() => connection.client!.lastingRooms.remove(name)))) return;
-    if (home.view.kind === "room" && home.view.room === name) home.show({ kind: "start" });
-    onclose();
-    toasts.show(t.removed(title));
-  }
 </script>
 
 <form {onsubmit} novalidate>
@@ -175,28 +164,12 @@
 {#if narrowing}<NarrowingDialog {...narrowing} />{/if}
 
 {#if part === "settings" && connection.may("remove_room", room.name)}
-  <section>
-    <button type="button" class="button quiet" data-testid="remove-room" disabled={removal.busy} onclick={remove}>
-      <Icon name="bin" size={18} />
-      {t.remove}
-    </button>
-    <FormError text={removal.problem} />
-  </section>
+  <DeleteRoom {room} ondeleted={onclose} />
 {/if}
 
 <style>
   form {
     display: grid;
     gap: 16px;
-  }
-  section {
-    display: grid;
-    gap: 12px;
-    margin-top: 20px;
-    padding-top: 16px;
-    border-top: 1px solid var(--line);
-  }
-  section > .button {
-    justify-self: start;
   }
 </style>

@@ -43,6 +43,7 @@
   <Modal title={titles.of(name)} testid="room-settings-dialog" onclose={closePage}>
     <p>{t.passing}</p>
     {#if home.mayCreateRooms}
+      <p><strong>{accessWords(language.locale).startsAnew}</strong></p>
       <button type="button" class="button primary" data-testid="keep-room" disabled={attempt.busy} onclick={keep}>
         {t.stay}
       </button>

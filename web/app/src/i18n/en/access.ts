@@ -79,6 +79,11 @@ export const access = {
   stayHint:
     "Untick anyone you want to remove. Their links stop working, even those that you keep. Those who are only in voice hear it and see new messages until they leave.",
   notRemoved: (names: string[]) => `Saved, but these people may still have access: ${names.join(", ")}. See Access.`,
+  endsCall: "Everyone in voice will be disconnected.",
+  stillInVoice: (names: string[]) => `Not deleted. These people must leave voice first: ${names.join(", ")}.`,
+  startsAnew:
+    "If you make it permanent, its chat starts empty, so copy what you need first. Invites, listen links and stream keys may stop working.",
+  joinToInvite: "Only server members can use this link. To invite guests, join voice first: that makes you the host.",
   stayPartial: "There are more, listed under Access.",
   disconnect: (name: string) => ({
     title: `Remove ${name} from voice?`,

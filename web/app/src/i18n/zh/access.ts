@@ -71,6 +71,10 @@ export const access: typeof en = {
   stay: "仍可访问的人",
   stayHint: "取消勾选即可移除。他们创建的链接将失效，即使您选择了保留。仅在语音中的人离开前仍可收听并看到新消息。",
   notRemoved: (names) => `已保存，但以下人员可能仍可访问：${names.join("、")}。请在“访问”中查看。`,
+  endsCall: "所有人的语音连接都将断开。",
+  stillInVoice: (names) => `未删除。以下人员需要先离开语音：${names.join("、")}。`,
+  startsAnew: "设为永久房间后，现有消息将被清空，请先复制需要的内容。邀请、收听链接和推流密钥可能会失效。",
+  joinToInvite: "只有服务器成员可以使用此链接。如需邀请访客，请先加入语音，您将成为主持人。",
   stayPartial: "其余人员请在“访问”中查看。",
   disconnect: (name) => ({
     title: `将 ${name} 移出语音？`,
