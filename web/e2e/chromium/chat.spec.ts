@@ -1,4 +1,5 @@
 import { expect, test } from "../src/fixtures.ts";
+import { ask, House } from "../src/house.ts";
 
 test("chat: delivery, history, links, markup and unread count", { tag: "@quick" }, async ({ person, room }) => {
   const [ada, ben] = [await person("Ada"), await person("Ben")];
@@ -95,5 +96,32 @@ test("a whisper reaches only its recipient, is labeled, and has one-click reply"
     await ada.say("/shrug");
     await ada.get("confirm").click();
     await expect(cleo.get("chat-message")).toHaveText([/for all/, /\/shrug/]);
+  });
+});
+
+test.describe("in a persistent room", () => {
+  test.use({ serverOptions: {} });
+
+  test("a guest who reconnects with a new ID still gets messages", async ({ person, server }) => {
+    const [ada, gus] = [await person("Ada"), await person("Gus")];
+    await new House(server).settle(ada);
+    const [{ room }] = (await ask(ada.page, [["make_room", { name: "den" }]])) as [{ room: { conversation: string } }];
+    const post = (text: string) => ask(ada.page, [["post", { conversation: room.conversation, text }]]);
+    let disconnect = () => Promise.resolve();
+    // The server no longer accepts the guest's tokens, as after a change of its key.
+    await gus.page.routeWebSocket(/\/v1\/signal/, (socket) => {
+      const upstream = socket.connectToServer();
+      socket.onMessage((frame) => upstream.send(String(frame).replace(/"(resume|guest)":"/g, "$&x")));
+      disconnect = () => socket.close({ code: 4008 });
+    });
+    await gus.enter("den", "muted");
+    await gus.openChat();
+    await post("before");
+    await expect(gus.get("chat-message")).toHaveText([/before/]);
+
+    await disconnect();
+    await expect(gus.get("tile"), "the earlier guest still has a seat").toHaveCount(2);
+    await post("after");
+    await expect(gus.get("chat-message")).toHaveText([/before/, /after/]);
   });
 });

@@ -103,7 +103,6 @@
 {/snippet}
 
 <FormError text={attempt.problem} />
-{#if access?.incomplete}<FormError text={t.incomplete} testid="access-incomplete" />{/if}
 <ConfirmWithLinks bind:this={withLinks} />
 {#if access}
   {@const shown = access}
@@ -144,6 +143,7 @@
   {/if}
 
   <div class="heading"><h3>{t.readers(shown.total)}</h3></div>
+  {#if shown.incomplete}<FormError text={t.incomplete} testid="access-incomplete" />{/if}
   <ul>
     {#each shown.readers as reader (reader.user.id)}
       {@const { user, reason } = reader}

@@ -45,6 +45,7 @@ export class RoomChat extends Chat {
   #unseen: { conversation: string; seq: number }[] = [];
   readonly #stopReading: (() => void) | undefined;
   readonly #stopRevisions: (() => void) | undefined;
+  readonly #stopSyncs: (() => void) | undefined;
   #keys = 0;
   #mention: Entry | undefined;
   /** It is not known yet whether the room has stored messages. */
@@ -56,7 +57,11 @@ export class RoomChat extends Chat {
     this.#room = room;
     this.#inCall = options.inCall;
     this.#ephemeral = new RoomTimeline(room);
-    this.#stopReading = client.conversations?.on("list", () => this.#readElsewhere());
+    this.#stopReading = client.conversations?.on("list", () => {
+      this.#readElsewhere();
+      if (this.conversation) this.#reopenIfDropped();
+    });
+    this.#stopSyncs = client.conversations?.on("synced", () => this.#reopenIfDropped());
     this.#stopRevisions = client.conversations?.on("revised", ({ conversation, seq, text }) => {
       const isMention = conversation === this.kept?.id && seq === this.#mention?.seq;
       if (isMention && text !== this.#mention?.text) this.onmentionrevised();
@@ -92,6 +97,7 @@ export class RoomChat extends Chat {
     this.#stop?.();
     this.#stopReading?.();
     this.#stopRevisions?.();
+    this.#stopSyncs?.();
     this.#ephemeral.close();
     super.close();
   }
@@ -244,10 +250,17 @@ export class RoomChat extends Chat {
     super.focus();
   }
 
+  /** The client stops updating a timeline when its cache is full, or a guest reconnects with a new ID. */
+  #reopenIfDropped(): void {
+    const { kept } = this;
+    if (kept && !this.#opening && this.client.conversations.timeline(kept.id) !== kept) void this.#openStored();
+  }
+
   /** Opens the stored conversation of a persistent room. An ephemeral room can become persistent while joined. */
   async #openStored(): Promise<void> {
     const { conversations } = this.client;
     const { name } = this.#room;
+    this.#stop?.();
     this.#opening = true;
     try {
       const { id } = await conversations.open({ room: name });
