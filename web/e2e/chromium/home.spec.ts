@@ -402,6 +402,10 @@ test("the host of an ephemeral room makes it persistent in its settings", async 
   await expect(ada.get("host-tools")).toBeVisible();
   await expect(ben.get("room-settings")).toHaveCount(0);
 
+  const gus = await person("Gus", { viewport: WIDE });
+  await gus.enter("porch", "muted");
+  await gus.openChat();
+
   await ada.get("room-settings").click();
   await expect(ada.get("room-settings-dialog")).toContainText("its chat starts empty");
   await ada.get("keep-room").click();
@@ -409,7 +413,7 @@ test("the host of an ephemeral room makes it persistent in its settings", async 
   await ada.get("page-close").click();
 
   await ada.say("We stay here");
-  await expect(message(ben, "We stay here")).toBeVisible();
+  for (const one of [ben, gus]) await expect(message(one, "We stay here")).toBeVisible();
   for (const one of [ada, ben]) await one.get("leave").click();
   await ben.page.reload();
   await expect(ben.get("read-room").getByTestId("chat-message")).toContainText("We stay here");

@@ -43,9 +43,7 @@ export class RoomChat extends Chat {
   #stop: (() => void) | undefined;
   /** Stored private messages that are still unread. */
   #unseen: { conversation: string; seq: number }[] = [];
-  readonly #stopReading: (() => void) | undefined;
-  readonly #stopRevisions: (() => void) | undefined;
-  readonly #stopSyncs: (() => void) | undefined;
+  readonly #subscriptions: ((() => void) | undefined)[];
   #keys = 0;
   #mention: Entry | undefined;
   /** It is not known yet whether the room has stored messages. */
@@ -57,19 +55,27 @@ export class RoomChat extends Chat {
     this.#room = room;
     this.#inCall = options.inCall;
     this.#ephemeral = new RoomTimeline(room);
-    this.#stopReading = client.conversations?.on("list", () => {
+    const stopReading = client.conversations?.on("list", () => {
       this.#readElsewhere();
       if (this.conversation) this.#reopenIfDropped();
     });
-    this.#stopSyncs = client.conversations?.on("synced", () => this.#reopenIfDropped());
-    this.#stopRevisions = client.conversations?.on("revised", ({ conversation, seq, text }) => {
+    const stopSyncs = client.conversations?.on("synced", () => this.#reopenIfDropped());
+    const stopRevisions = client.conversations?.on("revised", ({ conversation, seq, text }) => {
       const isMention = conversation === this.kept?.id && seq === this.#mention?.seq;
       if (isMention && text !== this.#mention?.text) this.onmentionrevised();
     });
+    this.#subscriptions = [stopReading, stopSyncs, stopRevisions];
     this.follow(this.#ephemeral);
     this.loaded = true;
     if (!options.inCall && !this.encrypted) this.saver.open(`room:${encodeURIComponent(room.name)}`, this.#ephemeral);
-    if (client.home && !options.inCall && room.key === undefined) void this.#openStored();
+    if (!client.home || options.inCall || room.key !== undefined) return;
+    void this.#openStored();
+    // A guest's conversation list does not gain a room that becomes persistent.
+    this.#subscriptions.push(
+      client.on("roomSettings", (settings) => {
+        if (settings.room === room.name && !this.kept && !this.#opening) void this.#openStored();
+      }),
+    );
   }
 
   /** The recipient of the next message, if it is private. Only `endPrivate` clears it. */
@@ -95,9 +101,7 @@ export class RoomChat extends Chat {
 
   override close(): void {
     this.#stop?.();
-    this.#stopReading?.();
-    this.#stopRevisions?.();
-    this.#stopSyncs?.();
+    for (const stop of this.#subscriptions) stop?.();
     this.#ephemeral.close();
     super.close();
   }
