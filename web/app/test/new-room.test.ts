@@ -41,6 +41,10 @@ test("a taken name gets a suffix, also if its room is hidden", async () => {
   expect(create.mock.calls).toEqual([["General-2"], ["General-3"]]);
 });
 
+test("a new room does not take over an occupied ephemeral room", async () => {
+  expect(await createNamed([{ name: "staff", participants: 1 }], "staff", vi.fn())).toBe("staff-2");
+});
+
 test("the suffix fits the longest name", async () => {
   const name = "茶".repeat(64);
   expect(await createNamed([room(name, {})], name, vi.fn())).toBe(`${"茶".repeat(58)}-2`);

@@ -6,5 +6,5 @@ test.each([
   ["ada", true, true],
   ["stream:1", true, false],
 ])("a track of %s with screen %s is named as a screen: %s", (id, screen, named) =>
-  expect(isScreenTrack({ user: { id, name: "" }, screen })).toBe(named),
+  expect(isScreenTrack({ user: { id, name: "" }, ...(screen && { screen }) })).toBe(named),
 );

@@ -17,8 +17,8 @@
   const confirm = useConfirm();
   const removal = new FormRequest(() => language.t.account.problem);
 
-  /** Ends the room's call. Resolves to false, and says why, if somebody is still in it. */
-  async function endCall(name: string): Promise<boolean> {
+  /** Ends the room's call. Resolves to false, and says why, if somebody stays in a hidden room. */
+  async function endCall(name: string, isHidden: boolean): Promise<boolean> {
     const { moderator, lastingRooms } = connection.client!;
     const words = accessWords(language.locale);
     await removal.run(async () => {
@@ -26,7 +26,7 @@
       const { participants = [] } = await lastingRooms.access(name);
       const isHere = navigation.room === name;
       const left = participants.filter(({ id }) => !isHere || id !== home.account?.id);
-      if (left.length > 0) removal.problem = words.stillInVoice(left.map((user) => user.name));
+      if (isHidden && left.length > 0) removal.problem = words.stillInVoice(left.map((user) => user.name));
       else if (isHere) rooms.leave();
     });
     return removal.problem === "";
@@ -37,9 +37,9 @@
     // A call would go on as an ephemeral room, whose name and participants everyone sees.
     const isHidden = enter === "invited" || (enter === "members" && connection.home?.guests !== false);
     const words = language.t.confirm.deleteRoom;
-    const text = isHidden ? `${accessWords(language.locale).endsCall} ${words.text}` : words.text;
+    const text = `${accessWords(language.locale).endsCall} ${words.text}`;
     if (!(await confirm({ ...words, text, title: words.title(title), testid: "remove-room-for-ever" }))) return;
-    if (isHidden && !(await endCall(name))) return;
+    if (!(await endCall(name, isHidden))) return;
     if (!(await removal.run(() => connection.client!.lastingRooms.remove(name)))) return;
     if (home.view.kind === "room" && home.view.room === name) home.show({ kind: "start" });
     ondeleted();

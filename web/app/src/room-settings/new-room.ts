@@ -44,7 +44,8 @@ export async function createNamed(
   const base = toRoomName(title) || suggestRoomName();
   for (let n = 1, refusals = 0; ; n++) {
     const name = n === 1 ? base : toRoomName(`${[...base].slice(0, 58).join("")}-${n}`);
-    if (rooms.some((room) => room.lasting && isSameRoom(room.name, name))) continue;
+    // Taking an ephemeral room's name would also take its participants, even into a private room.
+    if (rooms.some((room) => isSameRoom(room.name, name))) continue;
     try {
       await create(name);
       return name;
