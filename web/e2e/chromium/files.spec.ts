@@ -302,6 +302,7 @@ test("a voice message is recorded without the room hearing it, previewed and sen
   await expectToHear(ben, []);
   await ada.get("record").click();
   await expect(ada.get("recording")).toHaveAttribute("data-state", "review");
+  expect((await ada.get("recording").boundingBox())!.height, "the preview has one row").toBeLessThan(50);
   await expect(ben.tile(ada)).toHaveAttribute("data-muted", "false");
   await expectToHear(ben, [ada.tone]);
 

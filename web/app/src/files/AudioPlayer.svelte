@@ -95,7 +95,7 @@
   }
   .where {
     position: relative;
-    flex: 1 1 90px;
+    flex: 1 1 var(--waveform-width, 90px);
     min-width: 0;
   }
   input {

@@ -228,6 +228,7 @@
     padding: 0 6px 0 14px;
   }
   .bar > :global(.playing) {
+    --waveform-width: 0px;
     flex: 1;
   }
   .away {

@@ -41,6 +41,7 @@
   // Re-enter the top layer to be above the newest cover.
   $effect(() => {
     if (!cover || !shown) return;
+    list.popover = "manual"; // on mounting under a cover, this runs before the attribute is updated
     list.showPopover();
     return () => list.matches(":popover-open") && list.hidePopover();
   });
