@@ -2,6 +2,7 @@ import { violations } from "../src/accessible.ts";
 import { expect, test } from "../src/fixtures.ts";
 import { expectToHear, expectToHearEachOther } from "../src/hearing.ts";
 import { House } from "../src/house.ts";
+import { serverMenu } from "../src/server-menu.ts";
 import type { Person } from "../src/person.ts";
 import { moderate } from "../src/person-menu.ts";
 import { newRoomKey } from "../src/room-key.ts";
@@ -221,5 +222,20 @@ test.describe("with accounts", () => {
     await ada.say("still private");
     await ben.openChat();
     await expect(ben.get("chat-message")).toContainText("still private");
+  });
+});
+
+test.describe("where only moderators create rooms", () => {
+  test.use({ serverOptions: { flags: ["--room-creation=moderators"] } });
+
+  test("a member starts an encrypted room from the server menu", async ({ person, server }) => {
+    const [ada, ben] = [await person("Ada"), await person("Ben", { viewport: { width: 1280, height: 800 } })];
+    const house = new House(server);
+    for (const member of [ada, ben]) await house.settle(member);
+    await serverMenu(ben, "menu-new-encrypted-room");
+    await ben.get("new-room-name").fill("plans");
+    await ben.get("make-room").click();
+    await ben.get("join-voice").click();
+    await expect(ben.get("encryption")).toHaveAttribute("data-state", "on");
   });
 });

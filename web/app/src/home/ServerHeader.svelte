@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { canEncrypt } from "@hubbub/client";
   import {
     openAdmin,
     openNewRoom,
@@ -79,6 +80,8 @@
     <hr />
     {#if home.mayCreateRooms}
       <MenuItem icon="plus" testid="menu-new-room" onclick={openNewRoom}>{t.home.newRoom}</MenuItem>
+    {:else if canEncrypt() && !connection.home?.noEncryptedRooms}
+      <MenuItem icon="lock" testid="menu-new-encrypted-room" onclick={openNewRoom}>{t.home.newEncryptedRoom}</MenuItem>
     {/if}
     {#if lists.mayArrange && lists.layout.some(({ rooms }) => rooms.length > 0)}
       <MenuItem icon="sort" testid="organize-rooms" onclick={openOrganize}>{t.organize.title}</MenuItem>

@@ -22,7 +22,9 @@
   const enter = connection.home?.guests === false ? "members" : defaultPolicy.enter;
   // svelte-ignore state_referenced_locally -- initial value
   let terms = $state<RoomPolicy>({ ...defaultPolicy, enter, category });
-  let encrypted = $state(false);
+  // An encrypted room is ephemeral, so it needs no permission to create rooms.
+  const onlyEncrypted = !home.mayCreateRooms;
+  let encrypted = $state(onlyEncrypted);
   let tried = $state(false);
   let form: HTMLFormElement;
   const title = $derived(toName(typed));
@@ -82,7 +84,7 @@
       required
     />
     {#if !encrypted}<RoomFields bind:terms part="new" />{/if}
-    {#if !connection.home?.noEncryptedRooms}<EncryptionSwitch bind:checked={encrypted} />{/if}
+    {#if !connection.home?.noEncryptedRooms}<EncryptionSwitch bind:checked={encrypted} disabled={onlyEncrypted} />{/if}
     <FormError text={attempt.problem} testid="new-room-problem" />
     <div class="form-actions">
       <button class="button primary" type="submit" data-testid="make-room" disabled={attempt.busy}>

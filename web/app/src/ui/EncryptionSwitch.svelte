@@ -3,7 +3,7 @@
   import { usePage } from "../state/context";
 
   /** Makes a new room end-to-end encrypted. */
-  let { checked = $bindable() }: { checked: boolean } = $props();
+  let { checked = $bindable(), disabled = false }: { checked: boolean; disabled?: boolean } = $props();
   const { language } = usePage();
   const t = $derived(language.t.encryption);
   const id = $props.id();
@@ -19,6 +19,7 @@
         data-testid="encrypt"
         aria-describedby={checked ? id : undefined}
         bind:checked
+        {disabled}
       />
       {t.switch}
     </label>

@@ -10,6 +10,7 @@ export const home = {
   rooms: "Rooms",
   messages: "Direct messages",
   you: "You",
+  newEncryptedRoom: "New encrypted room",
   newRoom: "New room",
   newMessage: "New message",
   profile: "My account",

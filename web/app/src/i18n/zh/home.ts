@@ -9,6 +9,7 @@ export const home: typeof en.home = {
   rooms: "房间",
   messages: "私信",
   you: "我",
+  newEncryptedRoom: "新建加密房间",
   newRoom: "新建房间",
   newMessage: "新建私信",
   profile: "我的账户",
