@@ -25,7 +25,9 @@ export class Program {
 
   constructor(file: string, ...args: string[]) {
     const flags = "WebSocket" in globalThis ? [] : ["--experimental-websocket"]; // Node 20 needs a flag for WebSocket
-    this.process = spawn(process.execPath, [...flags, file, ...args], { stdio: "pipe" });
+    // Playwright sets FORCE_COLOR, and Node prints a warning if the user has set NO_COLOR.
+    const env = { ...process.env, FORCE_COLOR: undefined };
+    this.process = spawn(process.execPath, [...flags, file, ...args], { stdio: "pipe", env });
     for (const stream of [this.process.stdout, this.process.stderr])
       stream!.on("data", (chunk: Buffer) => (this.output += chunk.toString()));
   }
