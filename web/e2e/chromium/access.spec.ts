@@ -290,7 +290,7 @@ test("a member leaves a room that is not private, and a reset name changes in op
   await expect(ada.get("message-author").first()).toHaveText(/ben-\d/u);
 });
 
-test("a host is told when the list of readers may be incomplete", async ({ person, server }) => {
+test("a host is warned when the list of readers may be incomplete", async ({ person, server }) => {
   const ada = await person("Ada", { viewport });
   await ada.page.routeWebSocket(/\/v1\/signal/, (socket) => {
     const marked = (frame: string) => frame.replace('"readers":[', '"incomplete":true,"readers":[');
