@@ -198,6 +198,23 @@ func TestNarrowingEndsWhatIsNotKept(t *testing.T) {
 	})
 }
 
+func TestLimitingToMembersEndsInvitedGuestsAndListsTheOthers(t *testing.T) {
+	testDen(t, func(t *testing.T, d *den) {
+		token, _ := d.invite(d.host)
+		d.host.must("change_room", object{"room": tea, "enter": "link"})
+		require.Empty(t, d.host.must("invite", object{"room": tea}).field("token"), "the address is enough")
+		invited, plain := newUser(t, d.at, "Gus", token), newUser(t, d.at, "Pia", "")
+		for _, guest := range []*user{invited, plain} {
+			guest.must("join", object{"room": tea})
+		}
+
+		d.host.must("change_room", object{"room": tea, "enter": "members"})
+		invited.session.WantClosed(client.CloseRemoved)
+		d.at.Settle()
+		require.Equal(t, "present", d.host.accessPage().reader(plain).Reason)
+	})
+}
+
 func TestHostRevokesEveryKind(t *testing.T) {
 	testDen(t, func(t *testing.T, d *den) {
 		link := d.listenLink(d.boss)
