@@ -110,21 +110,20 @@ func (e Exec) reply(ctx context.Context, s *session.Session, msg session.Message
 
 // limitedBuffer discards writes beyond its limit.
 type limitedBuffer struct {
-	bytes.Buffer
-
+	kept  []byte
 	limit int
 }
 
 func (b *limitedBuffer) Write(p []byte) (int, error) {
-	b.Buffer.Write(p[:min(len(p), max(0, b.limit-b.Len()))])
+	b.kept = append(b.kept, p[:min(len(p), b.limit-len(b.kept))]...)
 	return len(p), nil
 }
 
 func (b *limitedBuffer) text() []byte {
-	if b.Len() < b.limit {
-		return b.Bytes()
+	if len(b.kept) < b.limit {
+		return b.kept
 	}
-	return trimPartialRune(b.Bytes())
+	return trimPartialRune(b.kept)
 }
 
 // syncWriter serializes concurrent writes.
