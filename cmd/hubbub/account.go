@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"strings"
 	"time"
 
@@ -38,7 +37,7 @@ type resetCommand struct {
 const accountTimeout = time.Minute
 
 // Run prints the link.
-func (r *resetCommand) Run(stdout io.Writer) error {
+func (r *resetCommand) Run(stdout results) error {
 	ctx, cancel := context.WithTimeout(context.Background(), accountTimeout)
 	defer cancel()
 	db, err := r.open(ctx)

@@ -139,14 +139,14 @@ func (n *namedAccount) change(stdout io.Writer, c accountcommand.Command, outcom
 type disableCommand struct{ namedAccount }
 
 // Run disables the account.
-func (c *disableCommand) Run(stdout io.Writer) error {
+func (c *disableCommand) Run(stdout results) error {
 	return c.change(stdout, accountcommand.Command{State: new(accountdb.Disabled)}, "is disabled and signed out")
 }
 
 type enableCommand struct{ namedAccount }
 
 // Run enables the account.
-func (c *enableCommand) Run(stdout io.Writer) error {
+func (c *enableCommand) Run(stdout results) error {
 	return c.change(stdout, accountcommand.Command{State: new(accountdb.Active)}, "is active")
 }
 
@@ -156,7 +156,7 @@ type roleCommand struct {
 }
 
 // Run sets the role.
-func (c *roleCommand) Run(stdout io.Writer) error {
+func (c *roleCommand) Run(stdout results) error {
 	return c.change(stdout, accountcommand.Command{Role: new(accountdb.Role(c.Role))}, "has the role "+c.Role)
 }
 
@@ -166,7 +166,7 @@ type deleteAccountCommand struct {
 }
 
 // Run deletes the account, after a confirmation.
-func (c *deleteAccountCommand) Run(stdout io.Writer, stderr diagnostics) error {
+func (c *deleteAccountCommand) Run(stdout results, stderr diagnostics) error {
 	return c.with(func(db *storage.DB, a accountdb.Account) error {
 		if err := c.confirm(a, stderr); err != nil {
 			return err

@@ -29,7 +29,7 @@ type createCommand struct {
 }
 
 // Run prints the user ID, and without a password also a reset link.
-func (c *createCommand) Run(stdout io.Writer) error {
+func (c *createCommand) Run(stdout results) error {
 	var secret *string
 	if c.PasswordStdin {
 		line, err := bufio.NewReader(io.LimitReader(os.Stdin, 4096)).ReadString('\n')

@@ -26,7 +26,7 @@ type exportAccountCommand struct {
 }
 
 // Run writes what the account's user would download. It fails, after writing, if that lacks files.
-func (c *exportAccountCommand) Run(stdout io.Writer) error {
+func (c *exportAccountCommand) Run(stdout results) error {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
 	withFiles, extension := true, ".zip"

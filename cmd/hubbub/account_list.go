@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"io"
 	"text/tabwriter"
 	"time"
 
@@ -30,7 +29,7 @@ type listedAccount struct {
 const accountsPerQuery = 1000
 
 // Run prints the accounts, ordered by login.
-func (l *listAccountsCommand) Run(stdout io.Writer) error {
+func (l *listAccountsCommand) Run(stdout results) error {
 	ctx, cancel := context.WithTimeout(context.Background(), accountTimeout)
 	defer cancel()
 	db, err := l.open(ctx)

@@ -26,7 +26,7 @@ type auditLogCommand struct {
 }
 
 // Run prints the entries, newest first.
-func (c *auditLogCommand) Run(stdout io.Writer, stderr diagnostics) error {
+func (c *auditLogCommand) Run(stdout results, stderr diagnostics) error {
 	filter, format, err := auditexport.Request{
 		Format: c.Format, Action: c.Action, Room: c.Room, Since: c.Since, Until: c.Until,
 	}.Parse()

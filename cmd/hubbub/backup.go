@@ -5,7 +5,6 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"os"
 	"os/signal"
@@ -59,7 +58,7 @@ func isCommandWord(argument string) bool {
 }
 
 // Run creates the backup and prints a summary. It fails, after the backup is written, if that lacks uploads.
-func (b *backupCommand) Run(stdout io.Writer, stderr diagnostics) error {
+func (b *backupCommand) Run(stdout results, stderr diagnostics) error {
 	if isCommandWord(b.File) {
 		return fmt.Errorf("backup has no subcommand %[1]s: see `hubbub restore --list` and --verify, "+
 			"or write ./%[1]s for a file of that name", b.File)

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"io"
 	"os"
 	"os/signal"
 	"syscall"
@@ -33,7 +32,7 @@ type chatCommand struct {
 }
 
 // Run returns when the user quits or all input has been sent.
-func (c *chatCommand) Run(stderr io.Writer) error {
+func (c *chatCommand) Run(stderr diagnostics) error {
 	if c.Timeout <= 0 {
 		return &settings.Error{Setting: "timeout", Problem: "must be greater than 0"}
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os/signal"
 	"syscall"
 
@@ -17,7 +16,7 @@ type checkCommand struct {
 }
 
 // Run prints one line per step. It fails if voice does not work from this machine.
-func (c *checkCommand) Run(stdout io.Writer) error {
+func (c *checkCommand) Run(stdout results) error {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
 	ok, err := check.Run(ctx, check.Config{URL: c.URL}, func(f check.Finding) {

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"log/slog"
 	"maps"
@@ -35,7 +34,7 @@ type configCheckCommand struct {
 
 // Run validates the settings and prints the warnings that serve would log. It binds no port, writes no file and
 // connects to no database, so it can run beside the server.
-func (c *configCheckCommand) Run(args arguments, stdout io.Writer, stderr diagnostics) (err error) {
+func (c *configCheckCommand) Run(args arguments, stdout results, stderr diagnostics) (err error) {
 	cfg, subject := &c.Server, "The configuration"
 	log := warningsTo(stderr)
 	folder, srv := cfg.Data, new(locate.Server)

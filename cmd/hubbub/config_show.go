@@ -3,7 +3,6 @@ package main
 import (
 	"cmp"
 	"fmt"
-	"io"
 	"os"
 	"text/tabwriter"
 
@@ -18,7 +17,7 @@ type configShowCommand struct {
 
 // Run prints the settings that serve would have with these arguments or, without any, those of the local server. It
 // reads their sources, as a restart would.
-func (c *configShowCommand) Run(args arguments, stdout io.Writer, stderr diagnostics) (err error) {
+func (c *configShowCommand) Run(args arguments, stdout results, stderr diagnostics) (err error) {
 	given := settings.FromArguments(args)
 	folder, _ := dataFolder(c.Data) // "" without a home directory
 	srv := &locate.Server{Config: c.Config, Folder: string(folder), Next: &c.Server}

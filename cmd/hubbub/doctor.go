@@ -55,7 +55,7 @@ type doctorReport struct {
 }
 
 // Run prints each result when it is known.
-func (c *doctorCommand) Run(stdout io.Writer, stderr diagnostics) error {
+func (c *doctorCommand) Run(stdout results, stderr diagnostics) error {
 	srv, err := c.locate()
 	if err != nil {
 		return err

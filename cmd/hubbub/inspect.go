@@ -113,7 +113,7 @@ type nodesCommand struct {
 }
 
 // Run prints a line for each node.
-func (c *nodesCommand) Run(stdout io.Writer) error {
+func (c *nodesCommand) Run(stdout results) error {
 	view, err := c.fetch()
 	if err != nil {
 		return err
@@ -156,7 +156,7 @@ type roomsCommand struct {
 }
 
 // Run prints a line for each room.
-func (c *roomsCommand) Run(stdout io.Writer) error {
+func (c *roomsCommand) Run(stdout results) error {
 	view, err := c.fetch()
 	if err != nil {
 		return err
@@ -177,7 +177,7 @@ type whereCommand struct {
 }
 
 // Run prints the room's owner node. It fails if the queried node does not know the room.
-func (c *whereCommand) Run(stdout io.Writer) error {
+func (c *whereCommand) Run(stdout results) error {
 	view, err := c.fetch()
 	if err != nil {
 		return err

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net/url"
 	"strings"
 	"time"
@@ -37,7 +36,7 @@ type inviteCommand struct {
 }
 
 // Run prints the link.
-func (i *inviteCommand) Run(stdout io.Writer, stderr diagnostics) error {
+func (i *inviteCommand) Run(stdout results, stderr diagnostics) error {
 	if i.TTL <= 0 || time.Duration(i.TTL) > maxTTL {
 		return &settings.Error{Setting: "ttl", Problem: "expected 1s to 366d"}
 	}

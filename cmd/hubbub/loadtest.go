@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"os/signal"
 	"syscall"
@@ -44,7 +43,7 @@ type loadtestCommand struct {
 }
 
 // Run prints the report. It fails if the run fails or a threshold is exceeded.
-func (c *loadtestCommand) Run(stdout io.Writer) error {
+func (c *loadtestCommand) Run(stdout results) error {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
 	speech := loadtest.Speech

@@ -59,6 +59,10 @@ type commandLine struct {
 	PrintVersion versionFlag `name:"version" help:"Print the version."`
 }
 
+// results is standard output. kong injects a command's parameters by type, so each stream has its own, and a command
+// that asks for a plain [io.Writer] does not run.
+type results io.Writer
+
 // diagnostics is standard error, for the progress and warnings of a command.
 type diagnostics struct{ io.Writer }
 
@@ -116,6 +120,6 @@ func newParser(commands *commandLine, src *settings.Sources, stdout, stderr io.W
 		kong.ValueFormatter(settings.Help),
 		kong.Resolvers(exceptLocated{src}),
 		kong.Writers(stdout, stderr),
-		kong.BindTo(stdout, (*io.Writer)(nil)),
+		kong.BindTo(stdout, (*results)(nil)),
 	)
 }

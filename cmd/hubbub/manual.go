@@ -17,7 +17,7 @@ type completionCommand struct {
 }
 
 // Run prints the script.
-func (c *completionCommand) Run(parsed *kong.Context, stdout io.Writer) error {
+func (c *completionCommand) Run(parsed *kong.Context, stdout results) error {
 	script := map[string]func(*kong.Node) string{"bash": manual.Bash, "zsh": manual.Zsh, "fish": manual.Fish}[c.Shell]
 	_, err := io.WriteString(stdout, script(parsed.Model.Node))
 	return err
@@ -26,7 +26,7 @@ func (c *completionCommand) Run(parsed *kong.Context, stdout io.Writer) error {
 type manCommand struct{}
 
 // Run prints hubbub(1). SOURCE_DATE_EPOCH sets its date (https://reproducible-builds.org/specs/source-date-epoch/).
-func (*manCommand) Run(parsed *kong.Context, stdout io.Writer) error {
+func (*manCommand) Run(parsed *kong.Context, stdout results) error {
 	date := time.Now()
 	if seconds, err := strconv.ParseInt(os.Getenv("SOURCE_DATE_EPOCH"), 10, 64); err == nil {
 		date = time.Unix(seconds, 0)

@@ -33,7 +33,7 @@ type migrateCommand struct {
 }
 
 // Run copies and verifies the data. The database is committed last, so a failed run can be repeated.
-func (m *migrateCommand) Run(stdout io.Writer, stderr diagnostics) error {
+func (m *migrateCommand) Run(stdout results, stderr diagnostics) error {
 	if err := settings.CheckDatabase(m.Database); err != nil || m.Database == "" {
 		return &settings.Error{
 			Setting: "database",

@@ -39,7 +39,7 @@ func (r *restoreCommand) Validate() error {
 }
 
 // Run restores the backup and prints when it takes effect. What the backup lacks is an error after the restore.
-func (r *restoreCommand) Run(stdout io.Writer, stderr diagnostics) error {
+func (r *restoreCommand) Run(stdout results, stderr diagnostics) error {
 	if err := checkBackupArgument(r.File); err != nil {
 		return err
 	}

@@ -48,7 +48,7 @@ type serveCommand struct {
 
 // Run serves until SIGTERM or SIGINT and then returns nil, unless data was lost. A second signal kills the process.
 // SIGHUP reloads the settings.
-func (s *serveCommand) Run(stdout io.Writer, args arguments) error {
+func (s *serveCommand) Run(stdout results, args arguments) error {
 	if err := checkSettings(&s.Server); err != nil {
 		return err
 	}

@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"io"
 	"time"
 
 	"hubbub/api/identity"
@@ -26,7 +25,7 @@ type tokenCommand struct {
 }
 
 // Run prints the token.
-func (t *tokenCommand) Run(stdout io.Writer) error {
+func (t *tokenCommand) Run(stdout results) error {
 	if t.TTL <= 0 {
 		return &settings.Error{Setting: "ttl", Problem: "must be greater than 0"}
 	}

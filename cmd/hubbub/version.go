@@ -3,7 +3,6 @@ package main
 import (
 	_ "embed"
 	"fmt"
-	"io"
 	"runtime"
 	"runtime/debug"
 	"strings"
@@ -15,7 +14,7 @@ import (
 type versionCommand struct{}
 
 // Run prints the version.
-func (*versionCommand) Run(stdout io.Writer) error {
+func (*versionCommand) Run(stdout results) error {
 	_, err := fmt.Fprintf(stdout, "hubbub %s %s %s/%s\n", version(), runtime.Version(), runtime.GOOS, runtime.GOARCH)
 	return err
 }
@@ -24,7 +23,7 @@ func (*versionCommand) Run(stdout io.Writer) error {
 type versionFlag bool
 
 // BeforeReset is a kong hook that runs before kong requires a subcommand.
-func (versionFlag) BeforeReset(app *kong.Kong, stdout io.Writer) error {
+func (versionFlag) BeforeReset(app *kong.Kong, stdout results) error {
 	err := new(versionCommand).Run(stdout)
 	if err == nil {
 		app.Exit(0)

@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"io"
 	"log/slog"
 	"net/http"
 	"net/url"
@@ -44,7 +43,7 @@ type listHooksCommand struct {
 }
 
 // Run prints one line per receiver and one per pending queue.
-func (c *listHooksCommand) Run(stdout io.Writer) error {
+func (c *listHooksCommand) Run(stdout results) error {
 	var view webhook.View
 	if err := c.request(http.MethodGet, "/debug/webhooks/", &view); err != nil {
 		return err
@@ -107,7 +106,7 @@ type retryHooksCommand struct {
 }
 
 // Run retries the selected queues and prints their number.
-func (c *retryHooksCommand) Run(stdout io.Writer) error {
+func (c *retryHooksCommand) Run(stdout results) error {
 	n, err := c.change(http.MethodPut, make(url.Values))
 	if err != nil {
 		return err
@@ -122,7 +121,7 @@ type dropHooksCommand struct {
 }
 
 // Run deletes the selected events and prints their number.
-func (c *dropHooksCommand) Run(stdout io.Writer) error {
+func (c *dropHooksCommand) Run(stdout results) error {
 	query := make(url.Values)
 	if c.First {
 		query.Set("first", "")
