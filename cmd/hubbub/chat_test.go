@@ -309,8 +309,8 @@ func TestChatProgramsReplyOnlyToHumans(t *testing.T) {
 	wait.Slow(t)
 	s := chatServer(t)
 	bea, tea := s.beaInTea()
-	for _, name := range []string{"echo", "parrot"} {
-		s.program(
+	start := func(name string) *child {
+		return s.program(
 			name,
 			"--timeout=5s",
 			"--exec",
@@ -327,12 +327,20 @@ func TestChatProgramsReplyOnlyToHumans(t *testing.T) {
 		}
 		return automatic["echo heard it"] && automatic["parrot heard it"]
 	}
-	greets(bea, tea, func() bool { return answers(1) })
+	// Replies are rate limited per user, and a slow start takes any number of greetings, so they are not Bea's.
+	greeter := s.Reader(t, "greeter")
+	echo := start("echo")
+	greets(greeter, tea, func() bool { return len(echo.stderr.Lines("rate limit exceeded")) > 0 })
+	start("parrot")
+	greets(greeter, tea, func() bool { return answers(1) })
 
 	bea.MustPost(tea, "fail")
 	bea.MustPost(tea, "hang")
 	last := bea.MustPost(tea, "the end").Seq
 	wait.Until(t, "both reply", func() bool { return answers(last) })
+	echo.await(&echo.stderr, `(exit status 1)`)
+	echo.await(&echo.stderr, `(timed out after 5s)`)
+	require.Empty(t, echo.stdout.String())
 	automatic := make(map[int]bool)
 	for _, p := range postsIn(bea, tea) {
 		automatic[p.Seq] = p.Automatic
