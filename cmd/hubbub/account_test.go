@@ -11,61 +11,58 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-)
 
-// account sends an account request and returns the response status.
-func (s *runningServer) account(method, body string) int {
-	s.Helper()
-	response, _ := ask(s.T, http.MethodPost, s.URL+"/v1/account/"+method,
-		http.Header{"Content-Type": {"application/json"}}, body)
-	return response.StatusCode
-}
+	"hubbub/test/helpers/cli"
+)
 
 // TestAccountResetWhileServerRuns also checks that the owner link is printed until it is used.
 func TestAccountResetWhileServerRuns(t *testing.T) {
 	t.Parallel()
 	data := t.TempDir()
-	s := startServer(t, nil, "--data", data)
-	first := s.ownersLink()
-	require.Zero(t, s.signal(syscall.SIGTERM), "exit code")
-	s = startServer(t, nil, "--data", data)
-	_, secret, _ := strings.Cut(s.ownersLink(), "/join#")
+	s := cli.StartServer(t, nil, "--data", data)
+	first := s.OwnersLink()
+	require.Zero(t, s.Signal(syscall.SIGTERM), "exit code")
+	s = cli.StartServer(t, nil, "--data", data)
+	_, secret, _ := strings.Cut(s.OwnersLink(), "/join#")
 	assert.True(t, strings.HasSuffix(first, "/join#"+secret), "the second start printed a secret other than %s", first)
 	signUp := fmt.Sprintf(`{"login":"Ada","password":"correct horse","name":"Ada","link":%q}`, secret)
-	require.Equal(t, http.StatusCreated, s.account("sign_up", signUp))
+	require.Equal(t, http.StatusCreated, s.Account("sign_up", signUp))
 
-	link := runHere(t, nil, "account", "reset", "ada", "--data", data).printed(t)
+	link := runHere(t, nil, "account", "reset", "ada", "--data", data).Printed(t)
 	_, secret, found := strings.Cut(strings.TrimSpace(link), s.URL+"/join#")
 	require.True(t, found, link)
-	assert.Equal(t, http.StatusOK, s.account("reset", fmt.Sprintf(`{"link":%q,"password":"another horse"}`, secret)))
-	runHere(t, nil, "account", "reset", "nobody", "--data", data).wantRefusal(t, exitFailed)
-	runHere(t, nil, "account", "reset", "ada", "--data", t.TempDir()).wantRefusal(t, exitFailed)
+	assert.Equal(t, http.StatusOK, s.Account("reset", fmt.Sprintf(`{"link":%q,"password":"another horse"}`, secret)))
+	runHere(t, nil, "account", "reset", "nobody", "--data", data).WantRefusal(t, exitFailed)
+	runHere(t, nil, "account", "reset", "ada", "--data", t.TempDir()).WantRefusal(t, exitFailed)
 }
 
 func TestAccountCreateAndList(t *testing.T) {
 	t.Parallel()
-	create := func(data, password string, args ...string) result {
-		cmd := command(t, nil, append([]string{"account", "create", "--password-stdin", "--data", data}, args...)...)
+	create := func(data, password string, args ...string) cli.Result {
+		cmd := cli.Command(
+			t,
+			nil,
+			append([]string{"account", "create", "--password-stdin", "--data", data}, args...)...)
 		cmd.Stdin = strings.NewReader(password)
-		return launch(t, cmd).end()
+		return cli.Launch(t, cmd).End()
 	}
 	data := t.TempDir() + "/before the first start"
-	ada := strings.TrimSpace(create(data, "correct horse\r\n", "ada", "--name=Ada L.").printed(t))
-	s := startServer(t, nil, "--data", data)
-	assert.Equal(t, http.StatusOK, s.account("sign_in", `{"login":"ada","password":"correct horse"}`))
-	create(data, "correct horse", "ADA").wantRefusal(t, exitFailed, "already taken")
-	create(data, "short", "ben").wantRefusal(t, exitFailed, "password has 5 characters")
+	ada := strings.TrimSpace(create(data, "correct horse\r\n", "ada", "--name=Ada L.").Printed(t))
+	s := cli.StartServer(t, nil, "--data", data)
+	assert.Equal(t, http.StatusOK, s.Account("sign_in", `{"login":"ada","password":"correct horse"}`))
+	create(data, "correct horse", "ADA").WantRefusal(t, exitFailed, "already taken")
+	create(data, "short", "ben").WantRefusal(t, exitFailed, "password has 5 characters")
 
-	_, setup, _ := strings.Cut(s.ownersLink(), "/join#")
-	printed := runHere(t, nil, "account", "create", "boss", "--role=owner", "--data", data).printed(t)
+	_, setup, _ := strings.Cut(s.OwnersLink(), "/join#")
+	printed := runHere(t, nil, "account", "create", "boss", "--role=owner", "--data", data).Printed(t)
 	_, secret, _ := strings.Cut(strings.TrimSpace(printed), "\n"+s.URL+"/join#")
-	assert.Equal(t, http.StatusUnauthorized, s.account("sign_in", `{"login":"boss","password":""}`))
-	assert.Equal(t, http.StatusOK, s.account("reset", fmt.Sprintf(`{"link":%q,"password":"another horse"}`, secret)))
-	assert.Equal(t, http.StatusNotFound, s.account("link", fmt.Sprintf(`{"link":%q}`, setup)), "the owner setup link")
+	assert.Equal(t, http.StatusUnauthorized, s.Account("sign_in", `{"login":"boss","password":""}`))
+	assert.Equal(t, http.StatusOK, s.Account("reset", fmt.Sprintf(`{"link":%q,"password":"another horse"}`, secret)))
+	assert.Equal(t, http.StatusNotFound, s.Account("link", fmt.Sprintf(`{"link":%q}`, setup)), "the owner setup link")
 
 	assert.Regexp(t, `^LOGIN .*\nada +member +active +[-\d]+ +`+ada+` +Ada L.\nboss +owner .*\n$`,
-		runHere(t, nil, "account", "list", "--data", data).printed(t))
-	assert.Contains(t, runHere(t, nil, "account", "list", "--json", "--data", data).printed(t),
+		runHere(t, nil, "account", "list", "--data", data).Printed(t))
+	assert.Contains(t, runHere(t, nil, "account", "list", "--json", "--data", data).Printed(t),
 		`{"user":"`+ada+`","login":"ada","name":"Ada L.","role":"member"`)
 }
 
@@ -81,7 +78,7 @@ func TestLinksBeforeTheFirstStartHaveTheConfiguredAddress(t *testing.T) {
 		require.NoError(t, os.WriteFile(config, []byte(setting), 0o600))
 		data := t.TempDir()
 		for _, verb := range []string{"create", "reset"} {
-			printed := runHere(t, nil, "account", verb, "ada", "--config", config, "--data", data).printed(t)
+			printed := runHere(t, nil, "account", verb, "ada", "--config", config, "--data", data).Printed(t)
 			assert.Contains(t, "\n"+printed, "\n"+want+"/join#", "%s with %s", verb, setting)
 		}
 	}

@@ -9,6 +9,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"hubbub/test/helpers/cli"
 )
 
 func TestConfigCheck(t *testing.T) {
@@ -34,23 +36,23 @@ func TestConfigCheck(t *testing.T) {
 		"must be at least 1m":                 {"--backup-interval=5s"},
 		"such as 30d":                         {"--backup-interval=daily"},
 	} {
-		runHere(t, nil, append([]string{"config", "check"}, args...)...).wantRefusal(t, exitConfig, want)
+		runHere(t, nil, append([]string{"config", "check"}, args...)...).WantRefusal(t, exitConfig, want)
 	}
 
 	data := filepath.Join(folder, "new")
 	valid := runHere(t, nil, "config", "check", "--domain=127.0.0.1", "--data="+data, "--backups="+data+"/backups",
 		"--admin-listen=0.0.0.0:1", "--limits=off", "--trusted-proxies=0.0.0.0/0")
-	assert.Equal(t, "The configuration is valid.\n", valid.printed(t))
-	assert.Contains(t, valid.stderr, "admin endpoint is unauthenticated")
-	assert.Contains(t, valid.stderr, "rate limits are off")
-	assert.Contains(t, valid.stderr, "every address is a trusted proxy")
-	assert.NotContains(t, valid.stderr, "guest mode")
+	assert.Equal(t, "The configuration is valid.\n", valid.Printed(t))
+	assert.Contains(t, valid.Stderr, "admin endpoint is unauthenticated")
+	assert.Contains(t, valid.Stderr, "rate limits are off")
+	assert.Contains(t, valid.Stderr, "every address is a trusted proxy")
+	assert.NotContains(t, valid.Stderr, "guest mode")
 	assert.NoDirExists(t, data)
 
 	doubtful := runHere(t, nil, "config", "check", "--data="+data, "--backups="+data+"/files/backups",
 		"--public-url=http://192.0.2.1", "--media-ip=192.0.2.1")
-	assert.Contains(t, doubtful.stderr, "which the server cleans up")
-	assert.Contains(t, doubtful.stderr, "not HTTPS")
+	assert.Contains(t, doubtful.Stderr, "which the server cleans up")
+	assert.Contains(t, doubtful.Stderr, "not HTTPS")
 }
 
 func TestConfigCheckWarnsOfUploadsLeftInTheDataFolder(t *testing.T) {
@@ -58,7 +60,7 @@ func TestConfigCheckWarnsOfUploadsLeftInTheDataFolder(t *testing.T) {
 	const warning, bucket = "uploads in the data folder are not served", "--files=s3://key:secret@127.0.0.1/files"
 	data := t.TempDir()
 	check := func(flags ...string) string {
-		return runHere(t, nil, append([]string{"config", "check", "--data=" + data}, flags...)...).stderr
+		return runHere(t, nil, append([]string{"config", "check", "--data=" + data}, flags...)...).Stderr
 	}
 	assert.NotContains(t, check(bucket), warning)
 	require.NoError(t, os.MkdirAll(filepath.Join(data, filesFolder, "ab"), 0o700))
@@ -75,11 +77,11 @@ func TestConfigCheckWarnsOfSettingsWithoutTheirFeature(t *testing.T) {
 		"or remove --sip-max-calls":                                    {"--sip-max-calls=2"},
 	} {
 		r := runHere(t, nil, append([]string{"config", "check"}, args...)...)
-		r.printed(t)
-		assert.Contains(t, r.stderr, want)
+		r.Printed(t)
+		assert.Contains(t, r.Stderr, want)
 	}
 	used := runHere(t, nil, "config", "check", "--backups="+t.TempDir(), "--backup-keep=28")
-	assert.NotContains(t, used.stderr, "no effect")
+	assert.NotContains(t, used.Stderr, "no effect")
 }
 
 func TestConfigShow(t *testing.T) {
@@ -90,7 +92,7 @@ func TestConfigShow(t *testing.T) {
 		config: "room-limit: 5\ngrace: 1s\nvideo-slots: 2\ntranslate-url: http://ada:hunter2@127.0.0.1:1\n" +
 			"translate-key-file: " + secret,
 		secret:                           "hunter2",
-		filepath.Join(folder, "api-key"): "id:hunter2" + aSecret,
+		filepath.Join(folder, "api-key"): "id:hunter2" + cli.Secret,
 	} {
 		require.NoError(t, os.WriteFile(file, []byte(content), 0o600))
 	}
@@ -107,9 +109,9 @@ func TestConfigShow(t *testing.T) {
 			assert.Contains(t, strings.Join(strings.Fields(shown), " "), row)
 		}
 	}
-	check(runBinary(t, env, append([]string{"config", "show"}, args...)...).printed(t), "api-key credential (hidden)")
+	check(cli.Run(t, env, append([]string{"config", "show"}, args...)...).Printed(t), "api-key credential (hidden)")
 	if runtime.GOOS == "linux" { // elsewhere, a process's flags and variables cannot be read
-		startServer(t, env, args...)
-		check(runBinary(t, home, "config", "show").printed(t))
+		cli.StartServer(t, env, args...)
+		check(cli.Run(t, home, "config", "show").Printed(t))
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/cmd/internal/settings"
+	"hubbub/test/helpers/cli"
 )
 
 // aClusterKey is 32 bytes in base64.
@@ -67,9 +68,9 @@ func TestWrongConfigurationExits78(t *testing.T) {
 		{"open to all by the environment", list("HUBBUB_LISTEN=:0"), "", nil, list("--listen", "HUBBUB_LISTEN")},
 		{"no admin address", nil, "", list("--admin-listen=x"), list("--admin-listen")},
 		{"API key without a colon", nil, "", list("--api-key=secret"), list("--api-key")},
-		{"API key without a colon among others", list("HUBBUB_API_KEY=a:" + aSecret + ",secret"), "", nil, list("--api-key", "HUBBUB_API_KEY")},
-		{"an API key with a short secret", nil, "", list("--api-key=a:" + aSecret[1:]), list("--api-key", "32", "openssl rand")},
-		{"the same API key twice", nil, "", list("--api-key=a:"+aSecret, "--api-key=a:c"+aSecret), list("--api-key")},
+		{"API key without a colon among others", list("HUBBUB_API_KEY=a:" + cli.Secret + ",secret"), "", nil, list("--api-key", "HUBBUB_API_KEY")},
+		{"an API key with a short secret", nil, "", list("--api-key=a:" + cli.Secret[1:]), list("--api-key", "32", "openssl rand")},
+		{"the same API key twice", nil, "", list("--api-key=a:"+cli.Secret, "--api-key=a:c"+cli.Secret), list("--api-key")},
 		{"cluster without a key", nil, "", list("--cluster-listen=127.0.0.1:7900"), list("--cluster-listen", "--cluster-key")},
 		{"several nodes with a file", nil, "", list("--data=x", "--cluster-listen=127.0.0.1:7900", "--cluster-key="+aClusterKey), list("--data", "--database=postgres://")},
 		{"a directory from an unset variable", list("HUBBUB_DATA=$VOICE/data"), "", nil, list("--data", "$VOICE")},
@@ -116,8 +117,8 @@ func TestWrongConfigurationExits78(t *testing.T) {
 				args = append(args, "--config", path)
 			}
 			r := runHere(t, c.env, args...)
-			r.wantRefusal(t, 78, c.want...)
-			assert.NotContains(t, r.stderr, "secret")
+			r.WantRefusal(t, 78, c.want...)
+			assert.NotContains(t, r.Stderr, "secret")
 		})
 	}
 }
@@ -125,18 +126,18 @@ func TestWrongConfigurationExits78(t *testing.T) {
 // TestUnresolvedDomainIsRetryable checks that the exit code is not 78, which stops systemd from restarting.
 func TestUnresolvedDomainIsRetryable(t *testing.T) {
 	t.Parallel()
-	r := runBinary(t, nil, "serve", "--domain=voice.invalid", "--listen=127.0.0.1:0", "--redirect-listen=",
+	r := cli.Run(t, nil, "serve", "--domain=voice.invalid", "--listen=127.0.0.1:0", "--redirect-listen=",
 		"--data="+t.TempDir())
-	r.wantRefusal(t, exitFailed, "voice.invalid")
+	r.WantRefusal(t, exitFailed, "voice.invalid")
 }
 
 func TestUsage(t *testing.T) {
 	t.Parallel()
-	runHere(t, nil, "dance").wantRefusal(t, exitUsage)
-	runHere(t, nil, "serve", "now").wantRefusal(t, exitConfig)
-	runHere(t, nil, "--listen=:8080", "--allow-guests").wantRefusal(t, exitUsage, "hubbub serve --listen=:8080")
+	runHere(t, nil, "dance").WantRefusal(t, exitUsage)
+	runHere(t, nil, "serve", "now").WantRefusal(t, exitConfig)
+	runHere(t, nil, "--listen=:8080", "--allow-guests").WantRefusal(t, exitUsage, "hubbub serve --listen=:8080")
 	for _, arg := range []string{"version", "--version"} {
-		assert.Regexp(t, "^hubbub ", runBinary(t, nil, arg).printed(t))
+		assert.Regexp(t, "^hubbub ", cli.Run(t, nil, arg).Printed(t))
 	}
 }
 
@@ -145,18 +146,18 @@ func TestHelpGroupsEveryCommand(t *testing.T) {
 	for _, command := range commandModel(t).Children {
 		assert.NotNil(t, command.Group, command.Name)
 	}
-	assert.Regexp(t, `\nData\n +backup .*\n +restore `, runBinary(t, nil, "--help").printed(t))
+	assert.Regexp(t, `\nData\n +backup .*\n +restore `, cli.Run(t, nil, "--help").Printed(t))
 }
 
 func TestHelpAliases(t *testing.T) {
 	t.Parallel()
-	help := runBinary(t, nil).printed(t)
+	help := cli.Run(t, nil).Printed(t)
 	assert.Regexp(t, "(?s)serve.*token", help)
 	for _, arg := range []string{"help", "--help"} {
-		assert.Equal(t, result{stdout: help}, runBinary(t, nil, arg))
+		assert.Equal(t, cli.Result{Stdout: help}, cli.Run(t, nil, arg))
 	}
-	serve := runBinary(t, nil, "help", "serve").printed(t)
-	assert.Equal(t, result{stdout: serve}, runBinary(t, nil, "serve", "--help"))
+	serve := cli.Run(t, nil, "help", "serve").Printed(t)
+	assert.Equal(t, cli.Result{Stdout: serve}, cli.Run(t, nil, "serve", "--help"))
 	for setting, variable := range settingsOfServe(t) {
 		assert.Contains(t, serve, "--"+setting)
 		assert.Contains(t, serve, variable)

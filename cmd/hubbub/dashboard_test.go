@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"hubbub/test/helpers/cli"
 	"hubbub/test/helpers/logcapture"
 	"hubbub/test/helpers/testclient"
 	"hubbub/test/helpers/wait"
@@ -74,14 +75,14 @@ func queriesIn(file any) (queries []string) {
 func scrapeAllMetrics(t *testing.T) string {
 	t.Helper()
 	public := openInternet(t).serve(t, domain, "--backups="+t.TempDir())
-	public.invitation() // there is a certificate
-	nodes := startNodes(t, 2, append(newHook(t).arguments()[1:], "--data=memory")...)
+	public.Invitation() // there is a certificate
+	nodes := cli.StartNodes(t, 2, append(newHook(t).arguments()[1:], "--data=memory")...)
 	t.Cleanup(func() { assert.NoError(t, nodes.Stop()) })
 	testclient.Endpoint{URL: nodes[0].URL}.Guest(t, "Ana").ErrorCode("nonsense", nil)
 
-	_, served := get(t, public.admin+"/metrics")
+	_, served := cli.Get(t, public.Admin+"/metrics")
 	wait.Until(t, "the nodes have a link", func() bool {
-		_, ofNode := get(t, nodes[0].Admin+"/metrics")
+		_, ofNode := cli.Get(t, nodes[0].Admin+"/metrics")
 		if !strings.Contains(ofNode, "hubbub_link_rtt_seconds{") {
 			return false
 		}

@@ -14,9 +14,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/test/helpers/acme"
+	"hubbub/test/helpers/cli"
 	"hubbub/test/helpers/loopback"
 	"hubbub/test/helpers/redis"
-	"hubbub/test/helpers/wait"
 )
 
 // balancer is a round-robin TCP load balancer that skips nodes that are not listening yet.
@@ -55,7 +55,6 @@ func (b *balancer) serve() {
 // TestNodesShareDomainCertificate balances all connections, including TURN, across two nodes.
 func TestNodesShareDomainCertificate(t *testing.T) {
 	t.Parallel()
-	wait.Slow(t)
 	const port, gossip = loopback.Port, loopback.Port + 1
 	name := loopback.Host(t) // as good as a domain name, and found by every client here
 	front, err := net.Listen("tcp", fmt.Sprintf("%s:%d", name, port))
@@ -72,15 +71,15 @@ func TestNodesShareDomainCertificate(t *testing.T) {
 	t.Cleanup(func() { _ = authority.Close() })
 
 	shared := redis.Start(t).URL()
-	before, after := aClusterKey, base64.StdEncoding.EncodeToString([]byte(aSecret))
+	before, after := aClusterKey, base64.StdEncoding.EncodeToString([]byte(cli.Secret))
 	// In the second run, a cluster key rotation has reached only one node.
 	serials := make(map[string]bool)
 	var links []string
 	for _, keys := range [][2]string{{before, before}, {before + "," + after, after + "," + before}} {
-		var servers []*runningServer
+		var servers []*cli.Server
 		for i, ip := range nodes {
 			env := append(trusting(t, authority.Server), "XDG_DATA_HOME="+t.TempDir())
-			servers = append(servers, launchServer(
+			servers = append(servers, cli.LaunchServer(
 				t,
 				env,
 				"--domain="+name,
@@ -99,7 +98,7 @@ func TestNodesShareDomainCertificate(t *testing.T) {
 			))
 		}
 		for _, s := range servers {
-			links = append(links, s.invitation())
+			links = append(links, s.Invitation())
 		}
 		for _, address := range b.nodes {
 			conn, err := tls.Dial("tcp", address, authority.Trusting(name))
@@ -111,11 +110,11 @@ func TestNodesShareDomainCertificate(t *testing.T) {
 
 		// Relayed echo and invitations work on whichever nodes a client reaches.
 		for _, link := range links {
-			require.Contains(t, runBinary(t, trusting(t, authority.Root), "check", link).printed(t), "ok  TURN")
+			require.Contains(t, cli.Run(t, trusting(t, authority.Root), "check", link).Printed(t), "ok  TURN")
 			b.next.Add(1)
 		}
 		for _, s := range servers {
-			require.Zero(t, s.signal(syscall.SIGTERM))
+			require.Zero(t, s.Signal(syscall.SIGTERM))
 		}
 	}
 }

@@ -22,6 +22,7 @@ import (
 
 	"hubbub/signaling/client"
 	"hubbub/test/helpers/acme"
+	"hubbub/test/helpers/cli"
 	"hubbub/test/helpers/loopback"
 	"hubbub/test/helpers/wait"
 )
@@ -55,9 +56,9 @@ func trusting(t *testing.T, certificate *x509.Certificate) []string {
 }
 
 // serve starts a server as `hubbub serve --domain=…` does on the internet.
-func (i *internet) serve(t *testing.T, name string, args ...string) *runningServer {
+func (i *internet) serve(t *testing.T, name string, args ...string) *cli.Server {
 	t.Helper()
-	return launchServer(t, i.env, append([]string{
+	return cli.LaunchServer(t, i.env, append([]string{
 		"--domain=" + name, "--listen=" + i.address(), "--redirect-listen=127.0.0.1:0",
 		"--media-ip=127.0.0.1", "--acme-directory=" + i.Directory, "--data=" + i.data,
 	}, args...)...)
@@ -92,7 +93,7 @@ func TestDomainServesHTTPSAndTURN(t *testing.T) {
 				name = i.ip
 			}
 			s := i.serve(t, name)
-			link := s.invitation()
+			link := s.Invitation()
 			assert.Contains(t, link, fmt.Sprintf("https://%s:%d/r/veranda#token=", name, loopback.Port))
 			response, err := i.browser(t, name).Get(link)
 			require.NoError(t, err)
@@ -104,8 +105,13 @@ func TestDomainServesHTTPSAndTURN(t *testing.T) {
 			assert.NotEmpty(t, response.Header.Get("Cross-Origin-Opener-Policy"))
 
 			// Port 80 redirects to HTTPS.
-			response, _ = ask(t, http.MethodGet, "http://"+s.await(&s.stderr, `"redirect":"([^"]+)"`)+"/r/tea?x=1", nil,
-				"")
+			response, _ = cli.Ask(
+				t,
+				http.MethodGet,
+				"http://"+s.Await(&s.Stderr, `"redirect":"([^"]+)"`)+"/r/tea?x=1",
+				nil,
+				"",
+			)
 			assert.Equal(t, http.StatusMovedPermanently, response.StatusCode)
 			assert.Equal(t, fmt.Sprintf("https://%s:%d/r/tea?x=1", name, loopback.Port),
 				response.Header.Get("Location"))
@@ -126,7 +132,7 @@ func TestDomainServesHTTPSAndTURN(t *testing.T) {
 			assert.Equal(t, client.CodeUnauthorized, client.Code(err), "an unknown client gets %v", err)
 
 			before := time.Now().Truncate(time.Second)
-			invited := runHere(t, nil, "invite", "tea", "--ttl=30d", "--data="+i.data).printed(t)
+			invited := runHere(t, nil, "invite", "tea", "--ttl=30d", "--data="+i.data).Printed(t)
 			_, token, _ = strings.Cut(strings.TrimSpace(invited), "#token=")
 			hello, err = i.enter(t, name, client.ConnectParams{Name: "Ben", Token: token})
 			require.NoError(t, err)
@@ -158,9 +164,8 @@ func (i *internet) enter(
 // TestCheckReportsProblems checks a server from the same machine, which reaches it by its address.
 func TestCheckReportsProblems(t *testing.T) {
 	t.Parallel()
-	wait.Slow(t)
 	i := openInternet(t)
-	link := i.serve(t, i.ip).invitation()
+	link := i.serve(t, i.ip).Invitation()
 	believing := trusting(t, i.Root)
 	redirecting := httptest.NewServer(http.RedirectHandler("https://"+i.address()+"/", http.StatusMovedPermanently))
 	t.Cleanup(redirecting.Close)
@@ -174,16 +179,16 @@ func TestCheckReportsProblems(t *testing.T) {
 		"untrusted CA": {nil, link, exitFailed, []string{"NO  certificate", "issuer is not trusted"}},
 		"not invited":  {believing, "https://" + i.address(), 0, []string{"ok  WebSocket", "invitation required", "ok  UDP", "ok  TCP", "ok  TURN"}},
 		"sign-up link": {believing, "https://" + i.address() + "/join#SECRET", 0, []string{"ok  WebSocket", "ok  UDP"}},
-		"unreachable":  {nil, "https://" + closedAddress(t), exitFailed, []string{"NO  port", "firewall"}},
+		"unreachable":  {nil, "https://" + cli.ClosedAddress(t), exitFailed, []string{"NO  port", "firewall"}},
 		"no address":   {nil, "https:///", exitFailed, nil},
 		"over http":    {believing, redirecting.URL, 0, []string{"ok  page         redirects to https://" + i.address(), "ok  certificate", "ok  WebSocket"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			got := runBinary(t, test.env, "check", test.url)
-			assert.Equal(t, test.code, got.code)
+			got := cli.Run(t, test.env, "check", test.url)
+			assert.Equal(t, test.code, got.Code)
 			for _, want := range test.want {
-				assert.Contains(t, got.stdout, want)
+				assert.Contains(t, got.Stdout, want)
 			}
 		})
 	}

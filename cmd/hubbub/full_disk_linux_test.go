@@ -13,6 +13,7 @@ import (
 
 	"hubbub/internal/storage"
 	"hubbub/signaling/client"
+	"hubbub/test/helpers/cli"
 	"hubbub/test/helpers/testclient"
 	"hubbub/test/helpers/wait"
 )
@@ -32,10 +33,10 @@ func smallDisk(t *testing.T) (folder string, fill, free func()) {
 }
 
 // serverOnFullDisk starts a server, fills its disk, and sends messages until three of them are buffered.
-func serverOnFullDisk(t *testing.T) (s *runningServer, free func()) {
+func serverOnFullDisk(t *testing.T) (s *cli.Server, free func()) {
 	t.Helper()
 	folder, fill, free := smallDisk(t)
-	s = startServer(t, nil, "--data="+folder, testKey)
+	s = cli.StartServer(t, nil, "--data="+folder, cli.TestKey)
 	ada, _ := s.Reader(t, "ada"), s.Reader(t, "bea")
 	between := ada.MustOpenConversation(client.OpenParams{User: "bea"}).ID
 	fill()
@@ -52,7 +53,7 @@ func serverOnFullDisk(t *testing.T) (s *runningServer, free func()) {
 func TestFullDiskShowsAndShutdownReportsTheLoss(t *testing.T) {
 	t.Parallel()
 	s, _ := serverOnFullDisk(t)
-	_, metrics := get(t, s.admin+"/metrics")
+	_, metrics := cli.Get(t, s.Admin+"/metrics")
 	for _, line := range []string{"hubbub_database_up 0", "hubbub_database_disk_full 1", "hubbub_waiting_posts 3"} {
 		require.Contains(t, metrics, "\n"+line+"\n")
 	}
@@ -67,45 +68,45 @@ func TestFullDiskShowsAndShutdownReportsTheLoss(t *testing.T) {
 	require.True(t, status.Storage.DiskFull)
 	require.False(t, status.Storage.Available)
 
-	require.Equal(t, exitFailed, s.signal(syscall.SIGTERM))
-	require.Regexp(t, `"level":"ERROR","msg":"shutdown lost data".*messages: 3`, s.logged())
+	require.Equal(t, exitFailed, s.Signal(syscall.SIGTERM))
+	require.Regexp(t, `"level":"ERROR","msg":"shutdown lost data".*messages: 3`, s.Logged())
 }
 
 func TestShutdownSavesBufferedMessagesOnceThereIsSpace(t *testing.T) {
 	t.Parallel()
 	s, free := serverOnFullDisk(t)
 	free()
-	_, metrics := get(t, s.admin+"/metrics")
+	_, metrics := cli.Get(t, s.Admin+"/metrics")
 	require.Contains(t, metrics, "\nhubbub_database_disk_full 0\n")
-	require.Zero(t, s.signal(syscall.SIGTERM), s.logged())
-	require.Contains(t, s.logged(), "buffered messages persisted")
+	require.Zero(t, s.Signal(syscall.SIGTERM), s.Logged())
+	require.Contains(t, s.Logged(), "buffered messages persisted")
 }
 
 func TestReadDoesNotEndOutageOfWrites(t *testing.T) {
 	t.Parallel()
 	folder, fill, free := smallDisk(t)
-	s := startServer(t, nil, "--data="+folder)
-	boss := s.Owner(t, s.ownersLink())
+	s := cli.StartServer(t, nil, "--data="+folder)
+	boss := s.Owner(t, s.OwnersLink())
 	const signIn = `{"login":"boss","password":"correct horse"}`
 	fill()
-	for s.account("sign_in", signIn) == http.StatusOK { // the first may fit into the write-ahead log
+	for s.Account("sign_in", signIn) == http.StatusOK { // the first may fit into the write-ahead log
 		continue
 	}
-	s.await(&s.stderr, "(database unavailable, authenticating)")
+	s.Await(&s.Stderr, "(database unavailable, authenticating)")
 	boss.MustCall("accounts", nil, nil)
-	require.Equal(t, http.StatusServiceUnavailable, s.account("sign_in", signIn))
+	require.Equal(t, http.StatusServiceUnavailable, s.Account("sign_in", signIn))
 	free()
-	require.Equal(t, http.StatusOK, s.account("sign_in", signIn))
-	s.signal(syscall.SIGTERM)
-	require.Equal(t, 1, strings.Count(s.logged(), "sign-in restored"))
+	require.Equal(t, http.StatusOK, s.Account("sign_in", signIn))
+	s.Signal(syscall.SIGTERM)
+	require.Equal(t, 1, strings.Count(s.Logged(), "sign-in restored"))
 }
 
 func TestExportIsRefusedOnFullDisk(t *testing.T) {
 	t.Parallel()
 	folder, fill, free := smallDisk(t)
-	s := startServer(t, nil, "--data="+folder)
-	boss := s.Owner(t, s.ownersLink())
-	runHere(t, nil, "account", "create", "ben", "--data="+folder).printed(t)
+	s := cli.StartServer(t, nil, "--data="+folder)
+	boss := s.Owner(t, s.OwnersLink())
+	runHere(t, nil, "account", "create", "ben", "--data="+folder).Printed(t)
 	db, err := storage.OpenShared(t.Context(), storage.Location{File: filepath.Join(folder, databaseFile)})
 	require.NoError(t, err)
 	ben, err := findAccount(t.Context(), db, "ben")

@@ -6,12 +6,14 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+
+	"hubbub/test/helpers/cli"
 )
 
 // With DNS rebinding to 127.0.0.1, a browser treats a foreign page as same-origin.
 func TestDNSRebindingIsRejected(t *testing.T) {
 	t.Parallel()
-	s := startServer(t, nil, "--origin=http://known.example:8080")
+	s := cli.StartServer(t, nil, "--origin=http://known.example:8080")
 	port := s.URL[strings.LastIndex(s.URL, ":"):]
 	for _, c := range []struct {
 		host          string
@@ -34,14 +36,14 @@ func TestDNSRebindingIsRejected(t *testing.T) {
 		if c.proxied {
 			header.Set("X-Forwarded-For", "203.0.113.7")
 		}
-		for url, want := range map[string]int{s.URL + "/": c.public, s.admin + "/metrics": c.admin} {
-			response, body := ask(t, http.MethodGet, url, header, "")
+		for url, want := range map[string]int{s.URL + "/": c.public, s.Admin + "/metrics": c.admin} {
+			response, body := cli.Ask(t, http.MethodGet, url, header, "")
 			assert.Equal(t, want, response.StatusCode, "%s as %s", url, c.host)
 			if want == http.StatusMisdirectedRequest {
 				assert.Contains(t, body, "--origin=http://"+c.host)
 			}
 		}
 	}
-	_, status := s.handshake("http://evil.example"+port, "evil.example"+port)
+	_, status := handshake(s, "http://evil.example"+port, "evil.example"+port)
 	assert.Equal(t, http.StatusMisdirectedRequest, status, "a WebSocket")
 }

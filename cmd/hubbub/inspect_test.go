@@ -11,6 +11,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"hubbub/test/helpers/cli"
 )
 
 const viewOfThree = `{
@@ -86,11 +88,11 @@ func TestInspecting(t *testing.T) {
 		}},
 	} {
 		// With and without the scheme, by the flag and by the environment.
-		for _, way := range []result{
+		for _, way := range []cli.Result{
 			runHere(t, []string{"HUBBUB_ADMIN="}, append(c.args, "--admin", admin)...),
 			runHere(t, []string{"HUBBUB_ADMIN=" + strings.TrimPrefix(admin, "http://")}, c.args...),
 		} {
-			hours := regexp.MustCompile(`\d+m\d+s`).ReplaceAllString(way.printed(t), "") // time passes meanwhile
+			hours := regexp.MustCompile(`\d+m\d+s`).ReplaceAllString(way.Printed(t), "") // time passes meanwhile
 			assert.Equal(t, c.want, cells(hours))
 		}
 	}
@@ -100,7 +102,7 @@ func TestInspectingAsJSON(t *testing.T) {
 	t.Parallel()
 	admin := stubAdmin(t, http.StatusOK, viewOfThree)
 	printed := func(args ...string) (v map[string]any) {
-		text := runHere(t, nil, append(args, "--json", "--admin", admin)...).printed(t)
+		text := runHere(t, nil, append(args, "--json", "--admin", admin)...).Printed(t)
 		require.NoError(t, json.Unmarshal([]byte(text), &v), text)
 		return v
 	}
@@ -115,7 +117,7 @@ func TestInspectingAsJSON(t *testing.T) {
 
 func TestInspectErrors(t *testing.T) {
 	t.Parallel()
-	good, unreachable := stubAdmin(t, http.StatusOK, viewOfThree), closedAddress(t)
+	good, unreachable := stubAdmin(t, http.StatusOK, viewOfThree), cli.ClosedAddress(t)
 	for name, c := range map[string]struct {
 		args []string
 		code int
@@ -131,6 +133,6 @@ func TestInspectErrors(t *testing.T) {
 		"foreign JSON":   {[]string{"rooms", "--admin", stubAdmin(t, http.StatusOK, "{}")}, exitFailed, "node name is missing"},
 		"foreign types":  {[]string{"rooms", "--admin", stubAdmin(t, http.StatusOK, `{"node": 5}`)}, exitFailed, "invalid admin response"},
 	} {
-		t.Run(name, func(t *testing.T) { runHere(t, nil, c.args...).wantRefusal(t, c.code, c.says) })
+		t.Run(name, func(t *testing.T) { runHere(t, nil, c.args...).WantRefusal(t, c.code, c.says) })
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/cmd/internal/settings"
+	"hubbub/test/helpers/cli"
 	"hubbub/test/helpers/logcapture"
 )
 
@@ -50,7 +51,7 @@ func TestKubernetesBaseMatchesTheServer(t *testing.T) {
 	pod := set.Spec.Template.Spec
 	container := pod.Containers[0]
 	env := map[string]string{
-		"HUBBUB_CLUSTER_KEY": base64.StdEncoding.EncodeToString([]byte(aSecret)),
+		"HUBBUB_CLUSTER_KEY": base64.StdEncoding.EncodeToString([]byte(cli.Secret)),
 		"HUBBUB_DATABASE":    "postgres://db/hubbub",
 		"HUBBUB_DATA":        "/data",
 	}

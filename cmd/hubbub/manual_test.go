@@ -42,7 +42,7 @@ func TestCompletion(t *testing.T) {
 			t.Parallel()
 			folder := t.TempDir()
 			require.NoError(t, os.WriteFile(filepath.Join(folder, "script"),
-				[]byte(runHere(t, nil, "completion", shell).printed(t)), 0o600))
+				[]byte(runHere(t, nil, "completion", shell).Printed(t)), 0o600))
 			require.NoError(t, os.Mkdir(filepath.Join(folder, "storage"), 0o700))
 			for line, want := range map[string]string{
 				"hubbub mig":                        "migrate",
@@ -64,7 +64,7 @@ func TestCompletion(t *testing.T) {
 
 func TestManPage(t *testing.T) {
 	t.Parallel()
-	page := runHere(t, nil, "man").printed(t)
+	page := runHere(t, nil, "man").Printed(t)
 	parser, err := newParser(new(commandLine), settings.NewSources(), io.Discard, io.Discard)
 	require.NoError(t, err)
 	plain := strings.ReplaceAll(page, `\-`, "-")

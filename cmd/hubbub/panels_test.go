@@ -15,8 +15,10 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"hubbub/test/helpers/cli"
 	"hubbub/test/helpers/logcapture"
 	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/tier"
 	"hubbub/test/helpers/wait"
 )
 
@@ -25,9 +27,10 @@ import (
 //	PATH=$PATH:/where/it/is go test ./cmd/hubbub -run Prometheus -v
 func programOf(t *testing.T, program string) string {
 	t.Helper()
+	tier.All(t)
 	path, err := exec.LookPath(program)
-	if err != nil || testing.Short() {
-		t.Skip("missing ", program, ", or little time")
+	if err != nil {
+		t.Skip("missing ", program)
 	}
 	return path
 }
@@ -45,10 +48,10 @@ func TestEveryPanelHasDataByPrometheus(t *testing.T) {
 	t.Parallel()
 	program := programOf(t, "prometheus")
 	public := openInternet(t).serve(t, domain, "--allow-guests")
-	nodes := startNodes(t, 2, append(newHook(t).arguments()[1:], "--data=memory")...)
+	nodes := cli.StartNodes(t, 2, append(newHook(t).arguments()[1:], "--data=memory")...)
 	t.Cleanup(func() { assert.NoError(t, nodes.Stop()) })
 	var targets []string
-	for _, admin := range []string{nodes[0].Admin, nodes[1].Admin, public.admin} {
+	for _, admin := range []string{nodes[0].Admin, nodes[1].Admin, public.Admin} {
 		targets = append(targets, strings.TrimPrefix(admin, "http://"))
 	}
 	settings := filepath.Join(t.TempDir(), "prometheus.yml")
@@ -60,16 +63,16 @@ func TestEveryPanelHasDataByPrometheus(t *testing.T) {
 	})
 	require.NoError(t, err)
 	require.NoError(t, os.WriteFile(settings, config, 0o600))
-	at := closedAddress(t)
+	at := cli.ClosedAddress(t)
 	monitor := exec.Command(program, "--config.file="+settings, "--storage.tsdb.path="+t.TempDir(),
 		"--web.listen-address="+at)
 	monitor.Stderr = t.Output()
 	require.NoError(t, monitor.Start())
 	t.Cleanup(func() { _, _ = monitor.Process.Kill(), monitor.Wait() })
 
-	launch(t, command(t, nil, "loadtest", "--url="+nodes[0].URL, "--url="+nodes[1].URL, "--participants=6",
+	cli.Launch(t, cli.Command(t, nil, "loadtest", "--url="+nodes[0].URL, "--url="+nodes[1].URL, "--participants=6",
 		"--speakers=2", "--duration=5m"))
-	_, _ = get(t, nodes[0].URL+"/v1/nowhere") // error responses over HTTP and WebSocket
+	_, _ = cli.Get(t, nodes[0].URL+"/v1/nowhere") // error responses over HTTP and WebSocket
 	testclient.Endpoint{URL: nodes[0].URL}.Guest(t, "Ana").ErrorCode("nonsense", nil)
 
 	var dashboard struct {

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/api/spec"
+	"hubbub/test/helpers/cli"
 	"hubbub/test/helpers/prose"
 )
 
@@ -30,7 +31,7 @@ var (
 
 // routeTable tells which requests a server has a handler for.
 type routeTable struct {
-	server *runningServer
+	server *cli.Server
 	// declared has the routes under /v1/. A request could not tell a missing route from a missing file or room.
 	declared *http.ServeMux
 	patterns []string
@@ -42,7 +43,7 @@ func newRouteTable(t *testing.T) routeTable {
 		Paths map[string]map[string]json.RawMessage `json:"paths"`
 	}
 	require.NoError(t, json.Unmarshal([]byte(spec.OpenAPI), &described)) // generated from the modules' routes
-	table := routeTable{server: startServer(t, nil, newHook(t).arguments()...), declared: http.NewServeMux()}
+	table := routeTable{server: cli.StartServer(t, nil, newHook(t).arguments()...), declared: http.NewServeMux()}
 	for path, operations := range described.Paths {
 		for method := range operations {
 			table.declared.Handle(strings.ToUpper(method)+" "+path, http.NotFoundHandler())
@@ -69,7 +70,7 @@ func (rt routeTable) has(t *testing.T, route string) bool {
 		path += "x"
 	}
 	// No route of the admin listener takes TRACE, so it lists a path's methods without running a handler.
-	admin, _ := ask(t, http.MethodTrace, rt.server.admin+path, nil, "")
+	admin, _ := cli.Ask(t, http.MethodTrace, rt.server.Admin+path, nil, "")
 	return slices.ContainsFunc(methods, func(method string) bool {
 		if _, pattern := rt.declared.Handler(httptest.NewRequest(method, path, http.NoBody)); pattern != "" {
 			return true
@@ -80,7 +81,7 @@ func (rt routeTable) has(t *testing.T, route string) bool {
 		if method != http.MethodGet || strings.HasPrefix(path, "/v1/") && path != "/v1/signal" {
 			return false
 		}
-		status, _ := get(t, rt.server.URL+path)
+		status, _ := cli.Get(t, rt.server.URL+path)
 		return status != http.StatusNotFound || isAppFile(t, path)
 	})
 }
@@ -135,14 +136,14 @@ func TestLinksOfEarlierReleasesAreServed(t *testing.T) {
 	t.Parallel()
 	routes := newRouteTable(t)
 	for _, path := range []string{"/", "/r/tea", "/r/%E8%8C%B6", "/c/ID", "/join"} {
-		response, _ := ask(t, http.MethodGet, routes.server.URL+path, nil, "")
+		response, _ := cli.Ask(t, http.MethodGet, routes.server.URL+path, nil, "")
 		assert.Equal(t, http.StatusOK, response.StatusCode, path)
 		assert.Contains(t, response.Header.Get("Content-Type"), "text/html", path)
 	}
 	for _, path := range []string{
 		"/healthz", "/readyz", "/metrics", "/debug/pprof/", "/debug/cluster", "/debug/webhooks/",
 	} {
-		status, _ := get(t, routes.server.admin+path)
+		status, _ := cli.Get(t, routes.server.Admin+path)
 		assert.Equal(t, http.StatusOK, status, path)
 	}
 	for _, route := range []string{

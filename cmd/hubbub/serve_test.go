@@ -17,32 +17,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
+	"hubbub/test/helpers/cli"
 	"hubbub/test/helpers/wait"
 )
 
-// ask sends a request, honoring a Host header, and reads the response.
-func ask(t *testing.T, method, url string, header http.Header, content string) (*http.Response, string) {
-	t.Helper()
-	request, err := http.NewRequestWithContext(wait.Context(t), method, url, strings.NewReader(content))
-	require.NoError(t, err)
-	maps.Copy(request.Header, header)
-	request.Host = header.Get("Host")
-	response, err := http.DefaultTransport.RoundTrip(request) // does not follow redirects
-	require.NoError(t, err)
-	defer response.Body.Close() //nolint:errcheck // read to the end
-	body, err := io.ReadAll(response.Body)
-	require.NoError(t, err)
-	return response, string(body)
-}
-
-func get(t *testing.T, url string) (status int, body string) {
-	t.Helper()
-	response, body := ask(t, http.MethodGet, url, nil, "")
-	return response.StatusCode, body
-}
-
 // handshake opens a WebSocket with an optional Origin and returns the response status.
-func (s *runningServer) handshake(origin, host string) (*websocket.Conn, int) {
+func handshake(s *cli.Server, origin, host string) (*websocket.Conn, int) {
 	s.Helper()
 	header := http.Header{"Origin": {origin}, "Host": {host}}
 	maps.DeleteFunc(header, func(_ string, values []string) bool { return values[0] == "" })
@@ -56,53 +36,53 @@ func (s *runningServer) handshake(origin, host string) (*websocket.Conn, int) {
 }
 
 // admits reports whether an origin may connect. Others must get 403.
-func (s *runningServer) admits(origin string) bool {
+func admits(s *cli.Server, origin string) bool {
 	s.Helper()
-	_, status := s.handshake(origin, "")
+	_, status := handshake(s, origin, "")
 	assert.Contains(s, []int{http.StatusSwitchingProtocols, http.StatusForbidden}, status, origin)
 	return status == http.StatusSwitchingProtocols
 }
 
 func TestServe(t *testing.T) {
 	t.Parallel()
-	s := startServer(t, nil, "--media-ip=127.0.0.1", "--lanes=2")
+	s := cli.StartServer(t, nil, "--media-ip=127.0.0.1", "--lanes=2")
 	for _, path := range []string{"/", "/r/lobby"} {
-		status, body := get(t, s.URL+path)
+		status, body := cli.Get(t, s.URL+path)
 		assert.Equal(t, http.StatusOK, status, path)
 		assert.Contains(t, body, "<html", path)
 	}
 	for _, path := range []string{"/metrics", "/healthz", "/debug/pprof/", "/debug/cluster"} {
-		status, _ := get(t, s.URL+path)
+		status, _ := cli.Get(t, s.URL+path)
 		assert.Equal(t, http.StatusNotFound, status, "%s is on the public address", path)
 	}
 	s.Guest(t, "Ana")
 
-	assert.Contains(t, s.ownersLink(), s.URL+"/join#")
-	lines := slices.Collect(strings.Lines(s.stdout.String()))
+	assert.Contains(t, s.OwnersLink(), s.URL+"/join#")
+	lines := slices.Collect(strings.Lines(s.Stdout.String()))
 	require.Len(t, lines, 3, "one for the media, one with the address, and one with the owner's link")
 	assert.Contains(t, lines[0], "Media (audio and video): 127.0.0.1 (UDP and TCP, ports ")
 	assert.Contains(t, lines[1], "http://127.0.0.1:")
-	assert.Contains(t, s.logged(), "guest", "a warning")
-	assert.NotContains(t, s.logged(), "--turn-listen", "a hint for servers behind a proxy")
+	assert.Contains(t, s.Logged(), "guest", "a warning")
+	assert.NotContains(t, s.Logged(), "--turn-listen", "a hint for servers behind a proxy")
 }
 
 func TestAdmin(t *testing.T) {
 	t.Parallel()
-	s := startServer(t, nil, "--node=one")
+	s := cli.StartServer(t, nil, "--node=one")
 	s.Guest(t, "Ana").In("tea")
 	for path, want := range map[string]int{
 		"/healthz": 200, "/readyz": 200, "/metrics": 200,
 		"/debug/pprof/": 200, "/debug/pprof/goroutine?debug=1": 200, "/debug/pprof/cmdline": 404,
 	} {
-		status, _ := get(t, s.admin+path)
+		status, _ := cli.Get(t, s.Admin+path)
 		assert.Equal(t, want, status, path)
 	}
-	_, body := get(t, s.admin+"/metrics")
+	_, body := cli.Get(t, s.Admin+"/metrics")
 	for _, metric := range []string{"go_goroutines ", "process_resident_memory_bytes ", "hubbub_connections 1"} {
 		assert.Contains(t, body, "\n"+metric)
 	}
 
-	_, body = get(t, s.admin+"/debug/cluster")
+	_, body = cli.Get(t, s.Admin+"/debug/cluster")
 	var view struct {
 		Node    string
 		Members []struct{ Name, Boot, Addr, State string }
@@ -114,19 +94,19 @@ func TestAdmin(t *testing.T) {
 	assert.Equal(t, []string{"one", s.URL, "alive"}, []string{m.Name, "http://" + m.Addr, m.State})
 	assert.NotEmpty(t, m.Boot)
 
-	assert.Regexp(t, `\ntea +one `, runHere(t, nil, "where", "tea", "--admin", s.admin).printed(t))
-	assert.Regexp(t, `\none \(queried\) +alive `, runHere(t, nil, "nodes", "--admin", s.admin).printed(t))
+	assert.Regexp(t, `\ntea +one `, runHere(t, nil, "where", "tea", "--admin", s.Admin).Printed(t))
+	assert.Regexp(t, `\none \(queried\) +alive `, runHere(t, nil, "nodes", "--admin", s.Admin).Printed(t))
 }
 
 func TestAPIKeysRejectGuestsAndAcceptTokens(t *testing.T) {
 	t.Parallel()
 	const key = "key:a secret of thirty-two bytes and more"
-	s := startServer(t, []string{"HUBBUB_API_KEY=" + key})
+	s := cli.StartServer(t, []string{"HUBBUB_API_KEY=" + key})
 	assert.Equal(t, client.CodeUnauthorized, s.ConnectErrorCode(t, client.ConnectParams{Name: "Ana"}))
-	assert.NotRegexp(t, "guest|secret", s.logged())
-	runWithInput(t, t.TempDir(), "lost", "chat", s.URL, "--room=tea").wantRefusal(t, exitFailed,
+	assert.NotRegexp(t, "guest|secret", s.Logged())
+	cli.RunWithInput(t, t.TempDir(), "lost", "chat", s.URL, "--room=tea").WantRefusal(t, exitFailed,
 		"authentication required")
-	token := runHere(t, nil, "token", "--api-key="+key, "--user=ana", "--name=Ana").printed(t)
+	token := runHere(t, nil, "token", "--api-key="+key, "--user=ana", "--name=Ana").Printed(t)
 	user := s.Connect(t, client.ConnectParams{Token: strings.TrimSpace(token)}).Hello.User
 	assert.Equal(t, []string{"ana", "Ana"}, []string{user.ID, user.Name})
 }
@@ -134,31 +114,31 @@ func TestAPIKeysRejectGuestsAndAcceptTokens(t *testing.T) {
 func TestWarnsAboutMissingTURNBehindProxy(t *testing.T) {
 	t.Parallel()
 	const proxies = "--trusted-proxies=127.0.0.1"
-	assert.Contains(t, startServer(t, nil, proxies).logged(), "--turn-listen")
-	assert.NotContains(t, startServer(t, nil, proxies, "--turn-listen=127.0.0.1:0").logged(), "--turn-listen")
+	assert.Contains(t, cli.StartServer(t, nil, proxies).Logged(), "--turn-listen")
+	assert.NotContains(t, cli.StartServer(t, nil, proxies, "--turn-listen=127.0.0.1:0").Logged(), "--turn-listen")
 }
 
 func TestAllowGuestsBeyondLoopback(t *testing.T) {
 	t.Parallel()
-	s := startServer(t, nil, "--listen=0.0.0.0:0", "--allow-guests")
+	s := cli.StartServer(t, nil, "--listen=0.0.0.0:0", "--allow-guests")
 	assert.Contains(t, s.URL, "http://127.0.0.1:")
 	s.Guest(t, "Ana")
-	assert.Contains(t, s.logged(), "guest", "a warning")
+	assert.Contains(t, s.Logged(), "guest", "a warning")
 }
 
 func TestOrigin(t *testing.T) {
 	t.Parallel()
-	s := startServer(t, nil, "--origin=https://one.example", "--origin=https://two.example:8443")
+	s := cli.StartServer(t, nil, "--origin=https://one.example", "--origin=https://two.example:8443")
 	origins := map[string]bool{
 		"": true, s.URL: true, "https://one.example": true, "https://two.example:8443": true,
 		"https://two.example": false, "https://three.example": false, "null": false,
 	}
 	for origin, allowed := range origins {
-		assert.Equal(t, allowed, s.admits(origin), origin)
+		assert.Equal(t, allowed, admits(s, origin), origin)
 	}
-	s.signal(syscall.SIGTERM)
+	s.Signal(syscall.SIGTERM)
 	for _, refused := range []string{"https://two.example", "https://three.example"} {
-		assert.Equal(t, 1, strings.Count(s.logged(), "--public-url="+refused+"."), s.logged())
+		assert.Equal(t, 1, strings.Count(s.Logged(), "--public-url="+refused+"."), s.Logged())
 	}
 }
 
@@ -166,30 +146,30 @@ func TestOrigin(t *testing.T) {
 func TestOneSettingForAServerBehindAProxy(t *testing.T) {
 	t.Parallel()
 	data := t.TempDir()
-	s := startServer(t, nil, "--public-url=voice.example.org/", "--media-ip=127.0.0.1", "--data="+data)
+	s := cli.StartServer(t, nil, "--public-url=voice.example.org/", "--media-ip=127.0.0.1", "--data="+data)
 	assert.Equal(t, "https://voice.example.org", s.URL)
-	assert.Contains(t, s.ownersLink(), s.URL+"/join#")
-	assert.Contains(t, s.invitation(), s.URL+"/r/veranda#token=")
-	listening := s.await(&s.stderr, `"listen":"([^"]+)"`)
+	assert.Contains(t, s.OwnersLink(), s.URL+"/join#")
+	assert.Contains(t, s.Invitation(), s.URL+"/r/veranda#token=")
+	listening := s.Await(&s.Stderr, `"listen":"([^"]+)"`)
 	s.URL = "http://" + listening
 	for host, passkeys := range map[string]bool{listening: true, "voice.example.org": true, "192.0.2.1": false} {
-		response, home := ask(t, http.MethodGet, s.URL+"/v1/home",
+		response, home := cli.Ask(t, http.MethodGet, s.URL+"/v1/home",
 			http.Header{"Host": {host}, "X-Forwarded-For": {"203.0.113.7"}}, "")
 		assert.Equal(t, http.StatusOK, response.StatusCode, host)
 		assert.Contains(t, home, `"guests":false`, host)
 		assert.Equal(t, passkeys, strings.Contains(home, `"passkeys":true`), host)
 	}
-	assert.True(t, s.admits("https://voice.example.org"))
-	assert.Contains(t, runBinary(t, nil, "invite", "tea", "--data="+data).stdout,
+	assert.True(t, admits(s, "https://voice.example.org"))
+	assert.Contains(t, cli.Run(t, nil, "invite", "tea", "--data="+data).Stdout,
 		"https://voice.example.org/r/tea#token=")
 }
 
 func TestSignalsShutDown(t *testing.T) {
 	t.Parallel()
 	for _, sig := range []syscall.Signal{syscall.SIGTERM, syscall.SIGINT} {
-		s := startServer(t, nil)
+		s := cli.StartServer(t, nil)
 		ana := s.Guest(t, "Ana")
-		assert.Zero(t, s.signal(sig), "exit code after %s", sig)
+		assert.Zero(t, s.Signal(sig), "exit code after %s", sig)
 		ana.WantClosed(1012)
 	}
 }
@@ -198,8 +178,8 @@ func TestSignalsShutDown(t *testing.T) {
 // one that never finished its request.
 func TestShutdownDespiteOpenConnections(t *testing.T) {
 	t.Parallel()
-	s := startServer(t, nil)
-	ws, _ := s.handshake("", "")
+	s := cli.StartServer(t, nil)
+	ws, _ := handshake(s, "", "")
 	require.NoError(t, ws.WriteMessage(websocket.TextMessage,
 		[]byte(`{"jsonrpc":"2.0","id":1,"method":"connect","params":{"name":"Ana"}}`)))
 	_, _, err := ws.ReadMessage()
@@ -209,12 +189,12 @@ func TestShutdownDespiteOpenConnections(t *testing.T) {
 	defer half.Close() //nolint:errcheck // nothing to lose
 	_, err = io.WriteString(half, "GET / HTTP/1.1\r\nHost: ")
 	require.NoError(t, err)
-	require.NoError(t, s.cmd.Process.Signal(syscall.SIGTERM))
+	require.NoError(t, s.Cmd.Process.Signal(syscall.SIGTERM))
 	wait.Until(t, "/readyz is 503", func() bool {
-		status, _ := get(t, s.admin+"/readyz")
+		status, _ := cli.Get(t, s.Admin+"/readyz")
 		return status == http.StatusServiceUnavailable
 	})
-	assert.Zero(t, s.end().code)
+	assert.Zero(t, s.End().Code)
 }
 
 func TestPortInUse(t *testing.T) {
@@ -223,23 +203,24 @@ func TestPortInUse(t *testing.T) {
 	require.NoError(t, err)
 	defer taken.Close() //nolint:errcheck // nothing to lose
 	for _, flag := range []string{"--listen", "--admin-listen"} {
-		runBinary(t, nil, serving("--data=memory", flag+"="+taken.Addr().String())...).wantRefusal(t, exitFailed, flag,
-			"in use")
+		cli.Run(t, nil, cli.Serving("--data=memory", flag+"="+taken.Addr().String())...).
+			WantRefusal(t, exitFailed, flag,
+				"in use")
 	}
 	media, err := net.ListenPacket("udp", "127.0.0.1:0")
 	require.NoError(t, err)
 	defer media.Close() //nolint:errcheck // nothing to lose
 	port := fmt.Sprint("--media-port=", media.LocalAddr().(*net.UDPAddr).Port)
-	runBinary(t, nil, serving("--data=memory", "--media-ip=127.0.0.1", port)...).wantRefusal(t, exitFailed,
+	cli.Run(t, nil, cli.Serving("--data=memory", "--media-ip=127.0.0.1", port)...).WantRefusal(t, exitFailed,
 		"--media-port")
 }
 
 // A node with seed peers prints the ready line only when /readyz succeeds.
 func TestReadyLineMatchesReadiness(t *testing.T) {
 	t.Parallel()
-	s := launchServer(t, nil, "--cluster-listen=127.0.0.1:0", "--cluster-join="+closedAddress(t),
+	s := cli.LaunchServer(t, nil, "--cluster-listen=127.0.0.1:0", "--cluster-join="+cli.ClosedAddress(t),
 		"--cluster-key="+aClusterKey)
-	status, _ := get(t, s.admin+"/readyz")
+	status, _ := cli.Get(t, s.Admin+"/readyz")
 	assert.Equal(t, http.StatusServiceUnavailable, status)
-	assert.NotContains(t, s.stdout.String(), "ready")
+	assert.NotContains(t, s.Stdout.String(), "ready")
 }

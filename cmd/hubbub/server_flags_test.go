@@ -15,6 +15,7 @@ import (
 
 	"hubbub/cmd/internal/locate"
 	"hubbub/cmd/internal/settings"
+	"hubbub/test/helpers/cli"
 	"hubbub/test/helpers/database"
 )
 
@@ -47,34 +48,34 @@ func TestEveryCommandLocatesItsServer(t *testing.T) {
 func TestCommandsFindServerStartedByHand(t *testing.T) {
 	t.Parallel()
 	env, data := []string{"XDG_DATA_HOME=" + t.TempDir()}, t.TempDir()
-	s := startServer(t, env, "--data", data, "--api-key=key:"+aSecret)
-	assert.Contains(t, runBinary(t, env, "account", "create", "ada").printed(t), s.URL+"/join#")
-	assert.Contains(t, runBinary(t, env, "nodes").printed(t), strings.TrimPrefix(s.URL, "http://"))
+	s := cli.StartServer(t, env, "--data", data, "--api-key=key:"+cli.Secret)
+	assert.Contains(t, cli.Run(t, env, "account", "create", "ada").Printed(t), s.URL+"/join#")
+	assert.Contains(t, cli.Run(t, env, "nodes").Printed(t), strings.TrimPrefix(s.URL, "http://"))
 	if runtime.GOOS == "linux" {
-		assert.Equal(t, "ada", claimsOf(t, runBinary(t, env, "token", "--user=ada").printed(t), aSecret)["sub"])
+		assert.Equal(t, "ada", claimsOf(t, cli.Run(t, env, "token", "--user=ada").Printed(t), cli.Secret)["sub"])
 	}
-	s.signal(syscall.SIGTERM)
-	runBinary(t, env, "account", "list").wantRefusal(t, exitFailed, "set --config, --data or --database")
-	runBinary(t, env, "token", "--user=ada", "--data", data).wantRefusal(t, exitUsage, "HUBBUB_API_KEY")
+	s.Signal(syscall.SIGTERM)
+	cli.Run(t, env, "account", "list").WantRefusal(t, exitFailed, "set --config, --data or --database")
+	cli.Run(t, env, "token", "--user=ada", "--data", data).WantRefusal(t, exitUsage, "HUBBUB_API_KEY")
 }
 
 func TestMigratedDatabaseIsNotUsed(t *testing.T) {
 	t.Parallel()
 	url, data := database.PostgresURL(t), t.TempDir()
 	mark, config := filepath.Join(data, locate.MigratedFile), filepath.Join(t.TempDir(), "hubbub.yaml")
-	s := startServer(t, nil, "--data", data)
-	s.Owner(t, s.ownersLink())
-	s.signal(syscall.SIGTERM)
+	s := cli.StartServer(t, nil, "--data", data)
+	s.Owner(t, s.OwnersLink())
+	s.Signal(syscall.SIGTERM)
 	require.NoError(t, os.WriteFile(config, []byte("data: "+data+"\ndatabase: "+url), 0o600))
-	runHere(t, nil, "migrate", "--config", config).printed(t)
-	runHere(t, nil, "account", "reset", "boss", "--data", data).wantRefusal(t, exitUsage, "was migrated to", mark)
-	runBinary(t, nil, serving("--data", data)...).wantRefusal(t, exitConfig, "was migrated to", mark)
+	runHere(t, nil, "migrate", "--config", config).Printed(t)
+	runHere(t, nil, "account", "reset", "boss", "--data", data).WantRefusal(t, exitUsage, "was migrated to", mark)
+	cli.Run(t, nil, cli.Serving("--data", data)...).WantRefusal(t, exitConfig, "was migrated to", mark)
 
 	require.NoError(t, os.Remove(mark)) // the way back, and the state after an earlier release's migration
-	runHere(t, nil, "account", "list", "--data", data).printed(t)
-	s = startServer(t, nil, "--data", data, "--config", config)
-	s.await(&s.stderr, `(marked as migrated)`)
-	_, secret, _ := strings.Cut(runHere(t, nil, "account", "reset", "boss", "--data", data).printed(t), "#")
-	assert.Equal(t, 200, s.account("link", `{"link":"`+strings.TrimSpace(secret)+`"}`))
+	runHere(t, nil, "account", "list", "--data", data).Printed(t)
+	s = cli.StartServer(t, nil, "--data", data, "--config", config)
+	s.Await(&s.Stderr, `(marked as migrated)`)
+	_, secret, _ := strings.Cut(runHere(t, nil, "account", "reset", "boss", "--data", data).Printed(t), "#")
+	assert.Equal(t, 200, s.Account("link", `{"link":"`+strings.TrimSpace(secret)+`"}`))
 	assert.FileExists(t, mark)
 }

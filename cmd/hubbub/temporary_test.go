@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"hubbub/test/helpers/cli"
 )
 
 // With --data=memory no data outlives the server, even after a crash.
@@ -18,21 +20,21 @@ func TestAbandonedTempFilesAreRemoved(t *testing.T) {
 		require.NoError(t, err)
 		return found
 	}
-	killed := startServer(t, env)
+	killed := cli.StartServer(t, env)
 	left := folders()
 	require.Len(t, left, 1)
 	require.NoError(t, os.WriteFile(filepath.Join(left[0], "picture"), nil, 0o600))
-	killed.signal(syscall.SIGKILL)
+	killed.Signal(syscall.SIGKILL)
 	require.Equal(t, left, folders())
 
-	first := startServer(t, env)
+	first := cli.StartServer(t, env)
 	of := folders()
 	require.Len(t, of, 1)
 	require.NotEqual(t, left, of)
-	second := startServer(t, env)
+	second := cli.StartServer(t, env)
 	require.Len(t, folders(), 2, "a running server keeps its directory")
 	require.Contains(t, folders(), of[0])
-	first.signal(syscall.SIGTERM)
-	second.signal(syscall.SIGTERM)
+	first.Signal(syscall.SIGTERM)
+	second.Signal(syscall.SIGTERM)
 	require.Empty(t, folders())
 }

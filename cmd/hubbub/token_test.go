@@ -8,6 +8,8 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"hubbub/test/helpers/cli"
 )
 
 // claimsOf verifies a token as any JWT library would.
@@ -25,10 +27,10 @@ func claimsOf(t *testing.T, token, secret string) jwt.MapClaims {
 func TestToken(t *testing.T) {
 	t.Parallel()
 	before := time.Now().Truncate(time.Second)
-	r := runHere(t, nil, "token", "--api-key=key:s:t"+aSecret, "--user=ana", "--name=Ana A.", "--room=lobby",
+	r := runHere(t, nil, "token", "--api-key=key:s:t"+cli.Secret, "--user=ana", "--name=Ana A.", "--room=lobby",
 		"--role=host", "--ttl=10m",
 		"--whisper=room", "--call", "--list", "--admin")
-	claims := claimsOf(t, r.printed(t), "s:t"+aSecret)
+	claims := claimsOf(t, r.Printed(t), "s:t"+cli.Secret)
 	expires, err := claims.GetExpirationTime()
 	require.NoError(t, err)
 	assert.WithinRange(t, expires.Add(-10*time.Minute), before, time.Now())
@@ -44,21 +46,21 @@ func TestToken(t *testing.T) {
 }
 
 func TestTokenDefaults(t *testing.T) {
-	r := runHere(t, []string{"HUBBUB_API_KEY=key:" + aSecret}, "token", "--user=ana")
+	r := runHere(t, []string{"HUBBUB_API_KEY=key:" + cli.Secret}, "token", "--user=ana")
 	grants := map[string]any{"room": "*", "role": "speaker", "whisper": "any"}
-	assert.Equal(t, grants, claimsOf(t, r.printed(t), aSecret)["hubbub"])
+	assert.Equal(t, grants, claimsOf(t, r.Printed(t), cli.Secret)["hubbub"])
 }
 
 func TestTokenIsRefused(t *testing.T) {
 	t.Parallel()
 	for flag, args := range map[string][]string{
 		"--api-key": {"--user=ana"},
-		"--user":    {"--api-key=key:" + aSecret},
-		"--role":    {"--api-key=key:" + aSecret, "--user=ana", "--role=king"},
-		"--whisper": {"--api-key=key:" + aSecret, "--user=ana", "--whisper=loudly"},
-		"openssl":   {"--api-key=key:" + aSecret[1:], "--user=ana"},
-		"--ttl":     {"--api-key=key:" + aSecret, "--user=ana", "--ttl=-1s"},
+		"--user":    {"--api-key=key:" + cli.Secret},
+		"--role":    {"--api-key=key:" + cli.Secret, "--user=ana", "--role=king"},
+		"--whisper": {"--api-key=key:" + cli.Secret, "--user=ana", "--whisper=loudly"},
+		"openssl":   {"--api-key=key:" + cli.Secret[1:], "--user=ana"},
+		"--ttl":     {"--api-key=key:" + cli.Secret, "--user=ana", "--ttl=-1s"},
 	} {
-		runHere(t, nil, append([]string{"token"}, args...)...).wantRefusal(t, exitUsage, flag)
+		runHere(t, nil, append([]string{"token"}, args...)...).WantRefusal(t, exitUsage, flag)
 	}
 }

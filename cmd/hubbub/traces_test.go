@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/signaling/client"
+	"hubbub/test/helpers/cli"
 )
 
 // span is an OTLP/JSON span.
@@ -31,23 +32,23 @@ func TestRequestsAreTraced(t *testing.T) {
 		received <- body
 	}))
 	defer at.Close()
-	s := startServer(
+	s := cli.StartServer(
 		t,
 		[]string{
 			"OTEL_EXPORTER_OTLP_ENDPOINT=" + at.URL,
 			"OTEL_EXPORTER_OTLP_HEADERS=api=key",
 			"OTEL_RESOURCE_ATTRIBUTES=deployment=test",
 		},
-		"--api-key=app:"+aSecret,
+		"--api-key=app:"+cli.Secret,
 	)
 	caller := client.HTTP{
 		URL:    s.URL,
-		Key:    "app:" + aSecret,
+		Key:    "app:" + cli.Secret,
 		Header: http.Header{"Traceparent": {"00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"}},
 	}
 	request := json.RawMessage(`{"jsonrpc":"2.0","id":1,"method":"make_room","params":{"name":"tea"}}`)
 	require.NoError(t, caller.Post(t.Context(), "/v1/rpc?secret", request, nil))
-	require.Zero(t, s.signal(syscall.SIGTERM)) // flushes the remaining spans
+	require.Zero(t, s.Signal(syscall.SIGTERM)) // flushes the remaining spans
 	close(received)
 
 	spans := make(map[string]span)

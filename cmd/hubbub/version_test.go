@@ -9,6 +9,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"hubbub/test/helpers/cli"
 )
 
 func TestVersionNamesTheCommitBetweenReleases(t *testing.T) {
@@ -32,7 +34,7 @@ func TestVersionNamesTheCommitBetweenReleases(t *testing.T) {
 func TestVersionAgreesWithTheChangelog(t *testing.T) {
 	t.Parallel()
 	current := strings.TrimSpace(release)
-	assert.Regexp(t, "^hubbub "+regexp.QuoteMeta(current)+"[ +]", runBinary(t, nil, "version").printed(t))
+	assert.Regexp(t, "^hubbub "+regexp.QuoteMeta(current)+"[ +]", cli.Run(t, nil, "version").Printed(t))
 
 	changelog, err := os.ReadFile("../../CHANGELOG.md")
 	require.NoError(t, err)

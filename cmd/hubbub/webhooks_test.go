@@ -19,6 +19,7 @@ import (
 
 	"hubbub/internal/storage"
 	"hubbub/signaling/client"
+	"hubbub/test/helpers/cli"
 	"hubbub/test/helpers/database"
 	"hubbub/test/helpers/testclient"
 	"hubbub/test/helpers/wait"
@@ -46,7 +47,7 @@ func newHook(t *testing.T) *hook {
 
 // arguments are the server flags that send webhooks to the receiver.
 func (h *hook) arguments() []string {
-	return []string{testKey, "--webhook=crm=" + h.URL + "/hubbub?code=SECRET", "--webhook-secret=crm=" + hookSecret}
+	return []string{cli.TestKey, "--webhook=crm=" + h.URL + "/hubbub?code=SECRET", "--webhook-secret=crm=" + hookSecret}
 }
 
 func (h *hook) take(w http.ResponseWriter, r *http.Request) {
@@ -98,10 +99,9 @@ func (h *hook) wants(event string) {
 
 func TestWebhooksAreDeliveredAfterCrashes(t *testing.T) {
 	t.Parallel()
-	wait.Slow(t)
 	h := newHook(t)
 	arguments := append(h.arguments(), "--data="+t.TempDir())
-	s := startServer(t, nil, arguments...)
+	s := cli.StartServer(t, nil, arguments...)
 	ada := s.Reader(t, "ada")
 	ada.MustMakeRoom("tea", client.RoomSettings{})
 	var texts []string
@@ -118,12 +118,12 @@ func TestWebhooksAreDeliveredAfterCrashes(t *testing.T) {
 		if kill == 0 {
 			h.wants("message.created text 04")
 		}
-		s.signal(syscall.SIGKILL)
-		s = startServer(t, nil, arguments...)
+		s.Signal(syscall.SIGKILL)
+		s = cli.StartServer(t, nil, arguments...)
 		ada = s.Reader(t, "ada")
 	}
 	operate := func(args ...string) string {
-		return runHere(t, nil, slices.Concat([]string{"webhooks"}, args, []string{"--admin=" + s.admin})...).printed(t)
+		return runHere(t, nil, slices.Concat([]string{"webhooks"}, args, []string{"--admin=" + s.Admin})...).Printed(t)
 	}
 	operate("retry", "crm") // avoids waiting for the backoff
 	// Room events are interleaved.
@@ -157,19 +157,18 @@ func TestWebhooksAreDeliveredAfterCrashes(t *testing.T) {
 
 func TestWebhooksSendEndEventsAfterRestart(t *testing.T) {
 	t.Parallel()
-	wait.Slow(t)
 	h := newHook(t)
 	arguments := append(h.arguments(), "--data="+t.TempDir())
-	s := startServer(t, nil, arguments...)
+	s := cli.StartServer(t, nil, arguments...)
 	for _, signal := range []syscall.Signal{syscall.SIGKILL, syscall.SIGTERM} {
 		ada, bea := s.Reader(t, "ada").In("tea"), s.Reader(t, "bea")
 		h.wants("participant.joined " + ada.ID())
 		bea.MustAccept(ada.MustRing("bea", "audio").ID)
 		h.wants("call.changed accepted")
 		before := len(h.events())
-		s.signal(signal)
+		s.Signal(signal)
 		if signal == syscall.SIGKILL {
-			s = startServer(t, nil, arguments...)
+			s = cli.StartServer(t, nil, arguments...)
 		}
 		wait.Until(t, "the end events arrive", func() bool { return len(h.events()) >= before+3 })
 		require.ElementsMatch(t, []string{"participant.left " + ada.ID(), "room.ended ", "call.changed ended"},
@@ -179,9 +178,8 @@ func TestWebhooksSendEndEventsAfterRestart(t *testing.T) {
 
 func TestWebhooksFollowTheCommitOrderOfPostgres(t *testing.T) {
 	t.Parallel()
-	wait.Slow(t)
 	h := newHook(t)
-	nodes := startNodes(t, 3, append(h.arguments(), "--database="+database.PostgresURL(t), "--files=none")...)
+	nodes := cli.StartNodes(t, 3, append(h.arguments(), "--database="+database.PostgresURL(t), "--files=none")...)
 	t.Cleanup(func() { assert.NoError(t, nodes.Stop()) })
 	host := testclient.Endpoint{URL: nodes[0].URL}.Reader(t, "host")
 	host.MustMakeRoom("tea", client.RoomSettings{})
@@ -219,10 +217,9 @@ func TestWebhooksFollowTheCommitOrderOfPostgres(t *testing.T) {
 // TestNewOwnerSendsLeaveWebhooks kills a room's owner node while it has a participant.
 func TestNewOwnerSendsLeaveWebhooks(t *testing.T) {
 	t.Parallel()
-	wait.Slow(t)
 	h, postgres := newHook(t), database.PostgresURL(t)
 	db := database.Open(t, storage.Location{Postgres: postgres})
-	nodes := startNodes(t, 2, append(h.arguments(), "--database="+postgres, "--grace=2s", "--files=none")...)
+	nodes := cli.StartNodes(t, 2, append(h.arguments(), "--database="+postgres, "--grace=2s", "--files=none")...)
 	t.Cleanup(func() { _ = nodes.Stop() }) // one of them was killed
 	ada := testclient.Endpoint{URL: nodes[0].URL}.Reader(t, "ada").In("tea")
 	bea := testclient.Endpoint{URL: nodes[1].URL}.Reader(t, "bea").In("tea")

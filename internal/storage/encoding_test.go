@@ -11,7 +11,6 @@ import (
 
 	"hubbub/internal/storage"
 	"hubbub/test/helpers/database"
-	"hubbub/test/helpers/wait"
 )
 
 // createDatabase runs statements that create the database name, and returns its location.
@@ -30,7 +29,6 @@ func createDatabase(t *testing.T, name string, statements ...string) storage.Loc
 
 func TestWrongEncodingIsRefusedUnlessInUse(t *testing.T) {
 	t.Parallel()
-	wait.Slow(t)
 	at := createDatabase(t, "latin", `CREATE DATABASE latin TEMPLATE template0 ENCODING 'LATIN1' LOCALE 'C'`)
 	var logged strings.Builder
 	log := slog.New(slog.NewTextHandler(&logged, nil))
@@ -50,7 +48,6 @@ func TestWrongEncodingIsRefusedUnlessInUse(t *testing.T) {
 
 func TestUserWhoDoesNotOwnTheDatabaseGetsAHint(t *testing.T) {
 	t.Parallel()
-	wait.Slow(t)
 	at := createDatabase(t, "borrowed", `CREATE USER borrower`, `CREATE DATABASE borrowed`)
 	owner, err := sql.Open("pgx", at.Postgres)
 	require.NoError(t, err)

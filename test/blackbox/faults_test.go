@@ -19,10 +19,12 @@ import (
 
 	"hubbub/signaling/client"
 	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/tier"
 	"hubbub/test/helpers/wait"
 )
 
 func TestSlowlorisIsCutOff(t *testing.T) {
+	tier.CI(t)
 	t.Parallel()
 	for name, c := range map[string]struct{ first, then string }{
 		"nothing":             {"", ""},

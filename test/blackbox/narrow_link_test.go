@@ -19,6 +19,7 @@ import (
 	"hubbub/signaling/client"
 	"hubbub/signaling/client/vp8"
 	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/tier"
 	"hubbub/test/helpers/wait"
 )
 
@@ -83,7 +84,7 @@ var (
 // head-of-line blocking.
 func TestAudioLatencyOnCongestedTCP(t *testing.T) {
 	t.Parallel()
-	wait.Slow(t)
+	tier.CI(t)
 	const (
 		line     = 700_000 / 8 // bytes a second
 		settling = 5 * time.Second

@@ -10,6 +10,7 @@ import (
 
 	"hubbub/signaling/client"
 	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/tier"
 	"hubbub/test/helpers/wait"
 )
 
@@ -41,7 +42,7 @@ func TestTURNOnlyClientsReceiveAudio(t *testing.T) {
 // TestMediaFailureIsLogged blocks all of a participant's media paths.
 func TestMediaFailureIsLogged(t *testing.T) {
 	t.Parallel()
-	wait.Slow(t)
+	tier.CI(t)
 	s := start(t)
 	p := s.Guest(t, "Ana")
 	p.PrepareMedia(testclient.Engine(t, client.EngineConfig{LocalIP: func(net.IP) bool { return false }}),

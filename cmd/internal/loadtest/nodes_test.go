@@ -15,7 +15,6 @@ import (
 // Speakers on one node are heard on all three, in merged packets too, and each node is reported
 // apart.
 func TestRoomSpansMultipleNodes(t *testing.T) {
-	wait.Slow(t)
 	server, err := process.Build(t.Context())
 	require.NoError(t, err)
 	process.NoteSources(t)

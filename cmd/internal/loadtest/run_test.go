@@ -10,7 +10,6 @@ import (
 )
 
 func TestLostConnectionsAreCounted(t *testing.T) {
-	wait.Slow(t)
 	server, err := process.Build(t.Context())
 	require.NoError(t, err)
 	process.NoteSources(t)

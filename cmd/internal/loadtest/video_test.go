@@ -12,7 +12,6 @@ import (
 
 // The video exceeds the server's initial estimate, so it arrives steadily only if feedback and keyframe requests work.
 func TestVideoCall(t *testing.T) {
-	wait.Slow(t)
 	server, err := process.Build(t.Context())
 	require.NoError(t, err)
 	process.NoteSources(t)

@@ -76,7 +76,6 @@ func TestCallRingsOnAllNodesAndOneDeviceAnswers(t *testing.T) {
 
 // One call is ringing and two are accepted.
 func TestCallsEndAfterNodeLossAndGracePeriod(t *testing.T) {
-	wait.Slow(t)
 	t.Parallel()
 	c := startCluster(t, clusterConfig{nodes: 2, redis: true, args: []string{"--grace", "4s"}})
 	ada, bea := c.two(t)

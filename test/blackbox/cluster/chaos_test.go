@@ -6,8 +6,6 @@ import (
 	"slices"
 	"testing"
 	"time"
-
-	"hubbub/test/helpers/wait"
 )
 
 var chaosSeed = flag.Uint64(
@@ -41,7 +39,6 @@ type chaosRoom struct {
 // TestChaos repeatedly injects one or more faults, and checks the guarantees of
 // docs/reference/cluster.md and the protocol after each recovery. Without root it injects no partitions.
 func TestChaos(t *testing.T) {
-	wait.Slow(t)
 	t.Parallel()
 	repeat(t, func(t *testing.T, _ *measurements) {
 		seed := *chaosSeed

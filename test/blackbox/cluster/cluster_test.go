@@ -19,6 +19,7 @@ import (
 	"hubbub/test/helpers/process"
 	"hubbub/test/helpers/program"
 	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/tier"
 	"hubbub/test/helpers/wait"
 )
 
@@ -45,9 +46,13 @@ type cluster struct {
 	lateAudio atomic.Bool
 }
 
-// startCluster starts a cluster for one test and waits until membership converges.
+// startCluster starts a cluster for one test and waits until membership converges. Such a test takes seconds, and is
+// left to `make test-all`, except for the failover of an owner node.
 func startCluster(t *testing.T, l clusterConfig) *cluster {
 	t.Helper()
+	if name, _, _ := strings.Cut(t.Name(), "/"); name != "TestOwnerNodeFailover" {
+		tier.All(t)
+	}
 	process.NoteSources(t)
 	if l.redis {
 		program.Find(t, "redis-server")

@@ -49,7 +49,6 @@ func (p *person) joinIgnoringDrain(n *node, room string) *person {
 
 // TestDrainEndsWhenEmptyOrTimedOut uses first a very long drain timeout, then a short one.
 func TestDrainEndsWhenEmptyOrTimedOut(t *testing.T) {
-	wait.Slow(t)
 	t.Parallel()
 	var f measurements
 	c := startCluster(t, clusterConfig{nodes: 2, args: []string{"--drain-timeout=1h"}})
@@ -91,7 +90,6 @@ func TestDrainEndsWhenEmptyOrTimedOut(t *testing.T) {
 }
 
 func TestRollingRestartKeepsParticipants(t *testing.T) {
-	wait.Slow(t)
 	t.Parallel()
 	c := startCluster(t, clusterConfig{nodes: 3, redis: true})
 	const inRoom = 6

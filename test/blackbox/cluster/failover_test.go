@@ -92,7 +92,6 @@ func TestOwnerNodeFailover(t *testing.T) {
 }
 
 func TestEdgeNodeFailover(t *testing.T) {
-	wait.Slow(t)
 	t.Parallel()
 	repeat(t, func(t *testing.T, f *measurements) {
 		c := startFaultScenario(t)

@@ -1,8 +1,8 @@
 // Package cluster tests a cluster end to end, with real processes, a real redis-server, reconnecting media clients and
 // injected faults. Each test checks the state after a fault and prints the recovery time.
 //
-// `make test-all` injects each fault once, with the race detector and lenient bounds. `make faults` (-faults) enforces
-// the documented bounds at a larger scale.
+// `.ci/run` runs the tests without faults, and one failover. `make test-all` injects each fault once, with the race
+// detector and lenient bounds. `make faults` (-faults) enforces the documented bounds at a larger scale.
 //
 // Files:
 //

@@ -14,7 +14,6 @@ import (
 )
 
 func TestRedisOutageAndRecovery(t *testing.T) {
-	wait.Slow(t)
 	t.Parallel()
 	repeat(t, func(t *testing.T, f *measurements) {
 		c := startFaultScenario(t)
@@ -59,7 +58,6 @@ func TestRedisOutageAndRecovery(t *testing.T) {
 }
 
 func TestWhispersDuringRedisOutage(t *testing.T) {
-	wait.Slow(t)
 	t.Parallel()
 	c := startCluster(t, clusterConfig{nodes: 3, redis: true})
 	ada, bea := c.members[0].member(t, testclient.Unique("ada")),
@@ -90,7 +88,6 @@ func TestWhispersDuringRedisOutage(t *testing.T) {
 }
 
 func TestCallsWithoutRedis(t *testing.T) {
-	wait.Slow(t)
 	t.Parallel()
 	c := startCluster(t, clusterConfig{nodes: 2, redis: true})
 	ada, bea := c.two(t)

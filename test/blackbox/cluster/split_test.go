@@ -13,7 +13,6 @@ import (
 )
 
 func TestPartitionHeals(t *testing.T) {
-	wait.Slow(t)
 	t.Parallel()
 	repeat(t, func(t *testing.T, f *measurements) {
 		c := startCluster(t, clusterConfig{nodes: 3, redis: true, network: createNetwork(t, 3)})

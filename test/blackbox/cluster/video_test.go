@@ -92,7 +92,6 @@ func TestWantedLayersCrossNodes(t *testing.T) {
 // TestVideoContinuesDuringDrain drains the owner node. Like the web app, the migrating client sends video on both
 // connections until the new one works.
 func TestVideoContinuesDuringDrain(t *testing.T) {
-	wait.Slow(t)
 	t.Parallel()
 	repeat(t, func(t *testing.T, f *measurements) {
 		c := startCluster(t, clusterConfig{nodes: 3, redis: true})

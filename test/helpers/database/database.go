@@ -105,3 +105,10 @@ func Plan(t testing.TB, db *storage.DB, query string, args ...any) string {
 	require.NoError(t, err)
 	return strings.Join(plan, "\n")
 }
+
+// Count returns the number of rows in a table, whose name a WHERE clause may follow.
+func Count(t *testing.T, db *storage.DB, table string) (n int) {
+	t.Helper()
+	Scan(t, db, &n, `SELECT count(*) FROM `+table)
+	return n
+}

@@ -31,7 +31,7 @@ func buildFlags() []string {
 const race = "-race"
 
 // Build builds the server and returns its path. The binary in bin/test is shared by all packages and must not be
-// modified. HUBBUB_BLACKBOX_BINARY overrides it, for example with a release.
+// modified. HUBBUB_BLACKBOX_BINARY overrides it: the Makefile names bin/hubbub there, or a release.
 //
 // Tests that use it must call NoteSources.
 func Build(ctx context.Context) (string, error) {

@@ -4,16 +4,23 @@ package program
 import (
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"testing"
+
+	"hubbub/test/helpers/tier"
 )
 
-// Find looks for a binary at the [filepath.Glob] patterns, then in PATH, and fails the test if it is missing. `make
-// test` always skips the test, so that it runs the same tests on every machine.
+// releaseOnly are the programs that only `make test-all` installs.
+var releaseOnly = []string{"baresip", "sipp", "kamailio", "nginx", "caddy", "pocketsphinx_continuous"}
+
+// Find looks for a binary at the [filepath.Glob] patterns, then in PATH, and fails the test if it is missing. A tier
+// that does not install the program always skips the test, so that it runs the same tests on every machine.
 func Find(t testing.TB, name string, patterns ...string) string {
 	t.Helper()
-	if testing.Short() {
-		t.Skipf("requires %s: make test-all runs it", name)
+	if slices.Contains(releaseOnly, name) {
+		tier.All(t)
 	}
+	tier.CI(t)
 	for _, pattern := range patterns {
 		if found, _ := filepath.Glob(pattern); len(found) > 0 {
 			return found[len(found)-1]
@@ -30,9 +37,7 @@ func Find(t testing.TB, name string, patterns ...string) string {
 // is missing or too old. It skips the test if the binary is missing, since that script needs micromamba.
 func FindCondaTool(t testing.TB, name string) string {
 	t.Helper()
-	if testing.Short() {
-		t.Skipf("requires %s: make test-all runs it", name)
-	}
+	tier.All(t)
 	for dir, _ := filepath.Abs("."); dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
 		if path, err := exec.LookPath(filepath.Join(dir, ".cache", "media-tools", "bin", name)); err == nil {
 			return path

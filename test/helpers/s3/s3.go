@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/test/helpers/loopback"
+	"hubbub/test/helpers/tier"
 	"hubbub/test/helpers/wait"
 )
 
@@ -20,9 +21,10 @@ import (
 // address. There is a bucket "files", for the access key "key" with the secret "secret".
 func Start(t testing.TB, flags ...string) (address string) {
 	t.Helper()
+	tier.All(t)
 	command, folder := os.Getenv("VERSITYGW"), t.TempDir()
 	if _, err := os.Stat(command); err != nil { //nolint:gosec // the environment is the tests' own
-		if !testing.Short() && command != "" {
+		if command != "" {
 			t.Fatal(err)
 		}
 		t.Skip("make test-all builds the S3 server and names its command")

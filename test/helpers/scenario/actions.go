@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 	"hubbub/test/helpers/inprocess"
 	"hubbub/test/helpers/media"
 	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/wait"
 )
 
 // Resume connects with the resume token of an earlier connection.
@@ -92,4 +94,34 @@ func JoinVoiceWhisper(p *testclient.Person, a client.Aside) {
 	p.T.Helper()
 	p.WantVoiceWhisper(a.ID, func(client.Aside) bool { return true })
 	p.MustCall("join_aside", map[string]any{"aside": a.ID, "offer": media.Offer(1)}, nil)
+}
+
+// StartVoiceWhisper opens a voice whisper connection to some users.
+func StartVoiceWhisper(p *testclient.Person, to ...string) client.Aside {
+	p.T.Helper()
+	var r client.AsideResult
+	p.MustCall("aside", map[string]any{"to": to, "offer": media.Offer(1)}, &r)
+	require.NotEmpty(p.T, r.Answer)
+	return r.Aside
+}
+
+// WantState waits until the last update of a participant matches.
+func WantState(observer *testclient.Person, id string, match func(client.Participant) bool) {
+	observer.T.Helper()
+	wait.Until(observer.T, "the participant's state", func() bool {
+		for _, e := range slices.Backward(testclient.Received[client.ParticipantEvent](observer, "participant_updated")) {
+			if e.Participant.ID == id {
+				return match(e.Participant)
+			}
+		}
+		return false
+	})
+}
+
+// Posts returns the newest posts of a conversation.
+func Posts(who *testclient.Person, conversation string) []client.Post {
+	who.T.Helper()
+	posts, err := who.Posts(wait.Context(who.T), client.PostsParams{Conversation: conversation, Limit: 200})
+	require.NoError(who.T, err)
+	return posts
 }

@@ -69,11 +69,3 @@ func IsClosed(c <-chan struct{}) bool {
 		return false
 	}
 }
-
-// Slow skips a slow test in short mode. `make test-all` runs it.
-func Slow(t testing.TB) {
-	t.Helper()
-	if testing.Short() {
-		t.Skip("slow test: make test-all runs it")
-	}
-}

@@ -16,7 +16,6 @@ import (
 	"hubbub/test/helpers/inprocess"
 	"hubbub/test/helpers/scenario"
 	"hubbub/test/helpers/testclient"
-	"hubbub/test/helpers/wait"
 )
 
 // den is a server with a private room, which has an owner and an account as hosts.
@@ -437,7 +436,6 @@ func TestErasedUsersInvitationStaysRevokedWhenTheyReturn(t *testing.T) {
 }
 
 func TestInvitationsAreBoundedExceptForBackends(t *testing.T) {
-	wait.Slow(t)
 	testDen(t, func(t *testing.T, d *den) {
 		for range 250 {
 			d.invite(d.host)

@@ -13,6 +13,7 @@ import (
 	"hubbub/api/wire"
 	"hubbub/internal/policy"
 	"hubbub/server"
+	"hubbub/test/helpers/tier"
 )
 
 // probe is one row of the matrix: a request, and who may make it. It must leave the world as it was.
@@ -86,11 +87,8 @@ func declarations(t *testing.T) (map[string]policy.Action, map[string]wire.Flags
 func TestMatrix(t *testing.T) {
 	t.Parallel()
 	declared, methods := declarations(t)
-	all := allSituations()
-	if testing.Short() {
-		all = sampleSituations()
-	}
-	for _, s := range all {
+	situations := tier.Choose(t, sampleSituations, allSituations, allSituations)
+	for _, s := range situations() {
 		t.Run(s.String(), func(t *testing.T) {
 			testWorld(t, s, func(w *world) {
 				w.agreement = agreement{declared, make(map[policy.Action]string)}

@@ -11,8 +11,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
-
-	"hubbub/test/helpers/wait"
 )
 
 // accessPage is the result of room_access.
@@ -110,7 +108,6 @@ type readership struct {
 // TestAccessPageMatchesWhoCanRead takes random steps that give and take access. After each, the list must name exactly
 // the users who can read the room, and the invitations and listen link that work.
 func TestAccessPageMatchesWhoCanRead(t *testing.T) {
-	wait.Slow(t)
 	t.Parallel()
 	rapid.Check(t, func(rt *rapid.T) {
 		ended := withCommunity(t, func(c *community) { rt.Repeat(newReadership(c).steps()) })

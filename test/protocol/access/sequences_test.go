@@ -11,7 +11,6 @@ import (
 	"hubbub/test/helpers/inprocess"
 	"hubbub/test/helpers/scenario"
 	"hubbub/test/helpers/testclient"
-	"hubbub/test/helpers/wait"
 )
 
 // spread is the virtual time in which a change reaches every node, and whatever lasts is checked again.
@@ -37,7 +36,6 @@ type community struct {
 // TestRandomModeration runs random steps by users of all ranks. It checks that a step succeeds only within its actor's
 // rank, and the invariants after each.
 func TestRandomModeration(t *testing.T) {
-	wait.Slow(t)
 	t.Parallel()
 	rapid.Check(t, func(rt *rapid.T) {
 		ended := withCommunity(t, func(c *community) { rt.Repeat(c.steps()) })

@@ -17,7 +17,6 @@ import (
 	"hubbub/test/helpers/inprocess"
 	"hubbub/test/helpers/scenario"
 	"hubbub/test/helpers/testclient"
-	"hubbub/test/helpers/wait"
 )
 
 func grayPNG(t *testing.T, width, height int) string {
@@ -128,7 +127,6 @@ func TestEmojiNamesAndImagesAreChecked(t *testing.T) {
 }
 
 func TestEmojiCountIsLimited(t *testing.T) {
-	wait.Slow(t)
 	t.Parallel()
 	s := serveFiles(t, func(cfg *server.Config) { cfg.Unlimited = true })
 	mod, small := emojiManager(t, s.Server), grayPNG(t, 1, 1)

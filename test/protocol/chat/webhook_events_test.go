@@ -27,7 +27,6 @@ import (
 	"hubbub/signaling/client"
 	"hubbub/test/helpers/inprocess"
 	"hubbub/test/helpers/scenario"
-	"hubbub/test/helpers/wait"
 )
 
 // event is an event as delivered to a receiver.
@@ -187,7 +186,6 @@ func TestWebhooksReportEvents(t *testing.T) {
 
 // TestEventsAreNotLostDuplicatedOrReordered covers every kind of receiver failure and a server restart.
 func TestEventsAreNotLostDuplicatedOrReordered(t *testing.T) {
-	wait.Slow(t)
 	for name, handler := range map[string]func(event) (int, error){
 		"refuses":   func(event) (int, error) { return http.StatusInternalServerError, nil },
 		"hangs":     func(event) (int, error) { return 0, errors.New("no answer") },

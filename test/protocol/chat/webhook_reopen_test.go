@@ -22,7 +22,6 @@ import (
 // Each time the room reopens, another node may own it, while the last one is still storing its events.
 func TestWebhooksEndARoomThatReopensAtOnce(t *testing.T) {
 	t.Parallel()
-	wait.Slow(t)
 	const rooms, visits = 4, 30
 	r, change := newReceiver(t)
 	url := database.PostgresURL(t)

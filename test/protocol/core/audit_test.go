@@ -19,6 +19,7 @@ import (
 	"hubbub/test/helpers/logcapture"
 	"hubbub/test/helpers/scenario"
 	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/tier"
 )
 
 func owner(t *testing.T, s *inprocess.Server, at testclient.Endpoint) *person {
@@ -101,6 +102,7 @@ func TestAuditLogRecordsSuccessfulActions(t *testing.T) {
 }
 
 func TestFailedSignInsAreLoggedAtABoundedRate(t *testing.T) {
+	tier.CI(t)
 	var log logcapture.Text
 	inprocess.Test(t, func(cfg *server.Config) {
 		scenario.TokensOnly(cfg)

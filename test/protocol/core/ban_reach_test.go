@@ -11,7 +11,7 @@ import (
 	"hubbub/test/helpers/inprocess"
 	"hubbub/test/helpers/scenario"
 	"hubbub/test/helpers/testclient"
-	"hubbub/test/helpers/wait"
+	"hubbub/test/helpers/tier"
 )
 
 func TestBanKeepsOutThoseWhomTheUserLetIn(t *testing.T) {
@@ -96,7 +96,7 @@ func TestDecisionAboutAGuestWhoHasLeftCoversTheirAddress(t *testing.T) {
 }
 
 func TestBannedAccountCannotReturnAsAGuest(t *testing.T) {
-	wait.Slow(t)
+	tier.CI(t)
 	disable := func(params object) func(*person, string) {
 		return func(owner *person, user string) {
 			params["user"], params["state"] = user, "disabled"

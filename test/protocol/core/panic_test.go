@@ -17,7 +17,7 @@ import (
 	"hubbub/test/helpers/logcapture"
 	"hubbub/test/helpers/metricstest"
 	"hubbub/test/helpers/scenario"
-	"hubbub/test/helpers/wait"
+	"hubbub/test/helpers/tier"
 )
 
 // trapCalls panics on a call lookup.
@@ -66,7 +66,7 @@ func TestPanicAffectsOnlyOneClient(t *testing.T) {
 // A client that floods requests with large responses, here history, is soon rate limited for them and for rejoin
 // snapshots. Other methods keep working.
 func TestLargeResponsesAreChargedBySize(t *testing.T) {
-	wait.Slow(t)
+	tier.CI(t)
 	inprocess.Test(t, nil, func(t *testing.T, s *inprocess.Server) {
 		ada := s.Guest(t, "Ada").In("tea")
 		for range 150 {

@@ -15,6 +15,7 @@ import (
 	"hubbub/signaling/client"
 	"hubbub/test/helpers/inprocess"
 	"hubbub/test/helpers/media"
+	"hubbub/test/helpers/studio"
 	"hubbub/test/helpers/testclient"
 	"hubbub/test/helpers/tone"
 	"hubbub/test/helpers/wait"
@@ -32,8 +33,8 @@ type agentNotice struct {
 func startAgentServer(t *testing.T) *inprocess.Server {
 	t.Helper()
 	t.Parallel()
-	log, _ := newLog(t)
-	return startMediaServer(t, sfu.Config{}, log)
+	log, _ := studio.NewLog(t)
+	return studio.Start(t, sfu.Config{}, log)
 }
 
 func agentToken(t *testing.T, user string) client.ConnectParams {
@@ -69,7 +70,7 @@ func wantWithout(a *testclient.Agent, heard, absent float64) {
 func TestAgentTalksWithAWebRTCClient(t *testing.T) {
 	s := startAgentServer(t)
 	ada := s.Member(t, "ada", nil)
-	ear := joinAndHum(ada)
+	ear := studio.JoinAndHum(ada)
 	bot := agentIn(t, s, "bot", tea, false)
 	joined := testclient.Await(ada, "participant_joined", func(client.ParticipantEvent) bool { return true })
 	require.True(t, joined.Participant.Agent)
@@ -77,23 +78,21 @@ func TestAgentTalksWithAWebRTCClient(t *testing.T) {
 	require.Equal(t, "ada", speaker.User.ID)
 	require.Equal(t, ada.Joined.Participant.CSRC, speaker.CSRC)
 
-	for chunk := range slices.Chunk(testclient.PCM(callerTone, 60_000), 100_001) { // splits samples
+	for chunk := range slices.Chunk(testclient.PCM(studio.CallerTone, 60_000), 100_001) { // splits samples
 		bot.Say(chunk)
 	}
 	wait.Until(t, "Ada hears the agent", func() bool {
-		ear.mu.Lock()
-		defer ear.mu.Unlock()
-		pcm := ear.pcm[csrcOf(bot)]
-		return len(pcm) > 20*codec.FrameSize && tone.Heard(pcm, callerTone)
+		pcm := ear.Samples(csrcOf(bot))
+		return len(pcm) > 20*codec.FrameSize && tone.Heard(pcm, studio.CallerTone)
 	})
-	wantWithout(bot, hostTone, callerTone)
+	wantWithout(bot, studio.HostTone, studio.CallerTone)
 	require.Len(t, bot.Frames()[0], 2*testclient.AgentRate/50)
 
 	var result struct{ Played, Cleared int }
 	bot.MustCall("clear_audio", nil, &result)
 	require.Greater(t, result.Played, 400)
 	require.Equal(t, 60_000, result.Played+result.Cleared)
-	bot.Say(testclient.PCM(otherTone, 130))
+	bot.Say(testclient.PCM(studio.OtherTone, 130))
 	require.Equal(t, result.Played+130,
 		testclient.Await(bot.Person, "audio_played", func(agentNotice) bool { return true }).Played)
 
@@ -104,11 +103,11 @@ func TestAgentTalksWithAWebRTCClient(t *testing.T) {
 func TestAgentGetsSpeakersSeparately(t *testing.T) {
 	s := startAgentServer(t)
 	bot, one, two := agentIn(t, s, "bot", tea, true), agentIn(t, s, "one", tea, false), agentIn(t, s, "two", tea, false)
-	bot.Say(testclient.PCM(hostTone, 60_000))
-	one.Say(testclient.PCM(callerTone, 60_000))
-	two.Say(testclient.PCM(otherTone, 60_000))
-	require.Less(t, testclient.ToneLevel(bot.Hears(csrcOf(one), callerTone)[9], otherTone), 0.2)
-	require.Less(t, testclient.ToneLevel(bot.Hears(csrcOf(two), otherTone)[9], callerTone), 0.2)
+	bot.Say(testclient.PCM(studio.HostTone, 60_000))
+	one.Say(testclient.PCM(studio.CallerTone, 60_000))
+	two.Say(testclient.PCM(studio.OtherTone, 60_000))
+	require.Less(t, testclient.ToneLevel(bot.Hears(csrcOf(one), studio.CallerTone)[9], studio.OtherTone), 0.2)
+	require.Less(t, testclient.ToneLevel(bot.Hears(csrcOf(two), studio.OtherTone)[9], studio.CallerTone), 0.2)
 	for _, frame := range bot.Frames() {
 		require.NotEqual(t, csrcOf(bot), binary.LittleEndian.Uint32(frame))
 	}
@@ -117,23 +116,23 @@ func TestAgentGetsSpeakersSeparately(t *testing.T) {
 func TestAgentIsSubjectToBlocksMutesAndBans(t *testing.T) {
 	s := startAgentServer(t)
 	ada := s.Member(t, "ada", testclient.Grants{"role": "host"})
-	joinAndHum(ada)
+	studio.JoinAndHum(ada)
 	bot, other := agentIn(t, s, "bot", tea, false), agentIn(t, s, "other", tea, false)
-	other.Say(testclient.PCM(otherTone, 120_000))
-	bot.Hears(0, otherTone)
+	other.Say(testclient.PCM(studio.OtherTone, 120_000))
+	bot.Hears(0, studio.OtherTone)
 	bot.MustCall("block", map[string]string{"user": other.User()}, nil)
-	wantWithout(bot, hostTone, otherTone)
+	wantWithout(bot, studio.HostTone, studio.OtherTone)
 
-	bot.Say(testclient.PCM(callerTone, 60_000))
-	other.Hears(0, callerTone)
+	bot.Say(testclient.PCM(studio.CallerTone, 60_000))
+	other.Hears(0, studio.CallerTone)
 	ada.MustModerate(client.Order{User: bot.User(), Action: "server_mute"})
 	require.Greater(t, wantDropped(bot, "muted").Duration, 1000)
-	bot.Say(testclient.PCM(callerTone, 60_000)[:100_001]) // a stream that continues after the mute
-	wantWithout(other, hostTone, callerTone)
+	bot.Say(testclient.PCM(studio.CallerTone, 60_000)[:100_001]) // a stream that continues after the mute
+	wantWithout(other, studio.HostTone, studio.CallerTone)
 	ada.MustModerate(client.Order{User: bot.User(), Action: "server_unmute"})
 	bot.MustUpdate(client.Change{Muted: new(false)})
-	bot.Say(testclient.PCM(callerTone, 60_000)[100_001:])
-	other.Hears(0, callerTone)
+	bot.Say(testclient.PCM(studio.CallerTone, 60_000)[100_001:])
+	other.Hears(0, studio.CallerTone)
 
 	ada.MustModerate(client.Order{User: bot.User(), Action: "ban"})
 	bot.WantClosed(client.CloseRemoved)
@@ -143,19 +142,19 @@ func TestAgentIsSubjectToBlocksMutesAndBans(t *testing.T) {
 func TestAgentTakesNothingIntoTheNextRoom(t *testing.T) {
 	s := startAgentServer(t)
 	first, second := agentIn(t, s, "first", tea, false), agentIn(t, s, "second", "garden", true)
-	first.Say(testclient.PCM(hostTone, 120_000))
-	second.Say(testclient.PCM(otherTone, 120_000))
+	first.Say(testclient.PCM(studio.HostTone, 120_000))
+	second.Say(testclient.PCM(studio.OtherTone, 120_000))
 	bot := agentIn(t, s, "bot", tea, false)
-	bot.Say(testclient.PCM(callerTone, 60_000))
-	bot.Hears(0, hostTone)
+	bot.Say(testclient.PCM(studio.CallerTone, 60_000))
+	bot.Hears(0, studio.HostTone)
 	bot.MustCall("leave", map[string]bool{"keepMedia": true}, nil)
 	wantDropped(bot, "not_in_room")
-	bot.Say(testclient.PCM(callerTone, 60_000))
+	bot.Say(testclient.PCM(studio.CallerTone, 60_000))
 	left := len(bot.Frames())
 	bot.In("garden")
-	bot.Hears(0, otherTone)
+	bot.Hears(0, studio.OtherTone)
 	for _, frame := range bot.Frames()[left:] {
-		require.Less(t, testclient.ToneLevel(frame, hostTone), 0.5)
+		require.Less(t, testclient.ToneLevel(frame, studio.HostTone), 0.5)
 	}
 	require.Empty(t, second.Frames())
 }
@@ -171,7 +170,7 @@ func TestGreetingWaitsForTheCallersMedia(t *testing.T) {
 	bot.MustAccept(call.ID)
 	ada.MustCall("join", map[string]string{"room": call.Room, "offer": media.Offer(1)}, nil) // it never connects
 	bot.In(call.Room)
-	bot.Say(testclient.PCM(otherTone, 1000))
+	bot.Say(testclient.PCM(studio.OtherTone, 1000))
 	wait.Until(t, "the greeting would have begun", func() bool { return len(bot.Frames()) > 75 })
 	var queue struct{ Played, Cleared int }
 	bot.MustCall("clear_audio", nil, &queue)
@@ -195,14 +194,14 @@ func TestAgentAnswersACall(t *testing.T) {
 	require.Equal(t, 409, bot.ErrorCode("join", map[string]string{"room": call.Room, "keyPackage": "AAAA"}))
 	bot.In(call.Room)
 	require.Equal(t, 409, bot.ErrorCode("update", map[string]string{"keyPackage": "AAAA"}))
-	bot.Say(testclient.PCM(otherTone, 1000))
+	bot.Say(testclient.PCM(studio.OtherTone, 1000))
 	wait.Until(t, "the greeting would be over", func() bool { return len(bot.Frames()) > 55 })
 	ada.In(call.Room)
-	ada.Hears(0, otherTone)
-	bot.Say(testclient.PCM(callerTone, 60_000))
-	ada.Say(testclient.PCM(hostTone, 60_000))
-	ada.Hears(0, callerTone)
-	bot.Hears(0, hostTone)
+	ada.Hears(0, studio.OtherTone)
+	bot.Say(testclient.PCM(studio.CallerTone, 60_000))
+	ada.Say(testclient.PCM(studio.HostTone, 60_000))
+	ada.Hears(0, studio.CallerTone)
+	bot.Hears(0, studio.HostTone)
 	ada.MustHangUp(call.ID)
 	wantDropped(bot, "not_in_room")
 }

@@ -19,6 +19,7 @@ import (
 	"hubbub/signaling/client"
 	"hubbub/test/helpers/inprocess"
 	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/tier"
 	"hubbub/test/helpers/wait"
 )
 
@@ -47,7 +48,7 @@ func toneShare(t *testing.T, file string) (seconds, share float64) {
 }
 
 func TestFilesFromFFmpegAreHeardOrConvertible(t *testing.T) {
-	wait.Slow(t)
+	tier.CI(t)
 	if _, err := exec.LookPath("ffmpeg"); err != nil {
 		t.Skip("requires ffmpeg")
 	}

@@ -11,6 +11,7 @@ import (
 	"hubbub/signaling/client"
 	"hubbub/test/helpers/inprocess"
 	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/tier"
 	"hubbub/test/helpers/wait"
 )
 
@@ -46,7 +47,7 @@ func TestPlayInRejectsAFileBeforeJoining(t *testing.T) {
 }
 
 func TestPlayInReportsABitrateAboveTheCap(t *testing.T) {
-	wait.Slow(t) // the server enforces the cap after 5 s
+	tier.CI(t) // the server enforces the cap after 5 s
 	t.Parallel()
 	s := inprocess.Start(t, nil)
 	require.NoError(t, s.Guest(t, "Host").In("tea").SetQuality(t.Context(), 16))

@@ -12,6 +12,7 @@ import (
 	fake "hubbub/test/helpers/media"
 	"hubbub/test/helpers/process"
 	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/tier"
 	"hubbub/test/helpers/wait"
 )
 
@@ -28,7 +29,7 @@ func joinSilently(p *testclient.Person, suspended *atomic.Bool) *fake.Client {
 }
 
 func TestParticipantIsReconnectingWhileTheirPacketsHaveStopped(t *testing.T) {
-	wait.Slow(t)
+	tier.CI(t)
 	t.Parallel()
 	path, err := process.Build(t.Context())
 	require.NoError(t, err)

@@ -237,10 +237,10 @@ func TestSessionHearsAtMostEightVoiceWhispers(t *testing.T) {
 	t.Parallel()
 	s := inprocess.Start(t, nil)
 	bea := s.Guest(t, "Bea").In("tea")
-	startWhisperRoom(bea, "nobody") // does not count
+	scenario.StartVoiceWhisper(bea, "nobody") // does not count
 	var offered []client.Aside
 	for range 9 {
-		a := startWhisperRoom(s.Guest(t, "Ada").In("tea"), bea.User())
+		a := scenario.StartVoiceWhisper(s.Guest(t, "Ada").In("tea"), bea.User())
 		bea.WantVoiceWhisper(a.ID, func(client.Aside) bool { return true })
 		offered = append(offered, a)
 	}

@@ -14,16 +14,7 @@ import (
 	"hubbub/test/helpers/wait"
 )
 
-// The audio is tested in audio_test.go and in test/blackbox.
-
-// startWhisperRoom opens a voice whisper connection to some users.
-func startWhisperRoom(p *person, to ...string) client.Aside {
-	p.T.Helper()
-	var r client.AsideResult
-	p.MustCall("aside", object{"to": to, "offer": media.Offer(1)}, &r)
-	require.NotEmpty(p.T, r.Answer)
-	return r.Aside
-}
+// The audio is tested in voice_whisper_audio_test.go and in test/blackbox.
 
 func isEnded(a client.Aside) bool { return a.Ended }
 
@@ -54,7 +45,7 @@ func TestVoiceWhisperPermissions(t *testing.T) {
 	listener := s.Member(t, "cem", testclient.Grants{"role": "listener"}).In("tea")
 	require.Equal(t, 403, refused(listener, "bea"))
 
-	a := startWhisperRoom(near, "bea", "cem")
+	a := scenario.StartVoiceWhisper(near, "bea", "cem")
 	scenario.JoinVoiceWhisper(bea, a)
 	scenario.JoinVoiceWhisper(listener, a)
 	require.Equal(t, 403, listener.ErrorCode("speak_aside", object{"aside": a.ID, "speaking": true}))
@@ -70,7 +61,7 @@ func TestServerStatusCountsWhisperingUsersOnce(t *testing.T) {
 	t.Parallel()
 	s := inprocess.Start(t, scenario.TokensAndGuests)
 	ada, bea := s.Member(t, "ada", nil).In("tea"), s.Member(t, "bea", nil).In("tea")
-	scenario.JoinVoiceWhisper(bea, startWhisperRoom(ada, "bea"))
+	scenario.JoinVoiceWhisper(bea, scenario.StartVoiceWhisper(ada, "bea"))
 	backend := s.HTTPClient("")
 	backend.Key = testclient.TestKey.Flag()
 	var status struct{ Nodes []struct{ Participants int } }
@@ -83,7 +74,7 @@ func TestVoiceWhisperEndConditions(t *testing.T) {
 	s := inprocess.Start(t, nil)
 	for name, end := range map[string]func(ada *person, a client.Aside){
 		"by request":          func(ada *person, a client.Aside) { ada.MustCall("leave_aside", object{"aside": a.ID}, nil) },
-		"by starting another": func(ada *person, _ client.Aside) { startWhisperRoom(ada, "nobody") },
+		"by starting another": func(ada *person, _ client.Aside) { scenario.StartVoiceWhisper(ada, "nobody") },
 		"by leaving the room": func(ada *person, _ client.Aside) { ada.MustLeaveRoom() },
 		"with the connection": func(ada *person, _ client.Aside) { ada.Abort() },
 		"when made a listener": func(ada *person, _ client.Aside) {
@@ -92,7 +83,7 @@ func TestVoiceWhisperEndConditions(t *testing.T) {
 	} {
 		room := testclient.Unique("ends")
 		ada, bea, cem := s.Guest(t, "Ada").In(room), s.Guest(t, "Bea").In("elsewhere"), s.Guest(t, "Cem").In(room)
-		a := startWhisperRoom(ada, bea.User(), cem.User())
+		a := scenario.StartVoiceWhisper(ada, bea.User(), cem.User())
 		scenario.JoinVoiceWhisper(bea, a)
 		scenario.JoinVoiceWhisper(cem, a)
 		ada.WantVoiceWhisper(a.ID, includes(bea.User()))
@@ -113,7 +104,7 @@ func TestMissingRecipientIsReinvited(t *testing.T) {
 	t.Parallel()
 	s := inprocess.Start(t, nil)
 	ada, bea := s.Guest(t, "Ada").In("tea"), s.Guest(t, "Bea")
-	a := startWhisperRoom(ada, bea.User())
+	a := scenario.StartVoiceWhisper(ada, bea.User())
 	bea.WantOpen()
 	require.Empty(t, testclient.Received[any](bea, "aside"), "in no room")
 	scenario.JoinVoiceWhisper(bea.In("tea"), a)
@@ -127,7 +118,7 @@ func TestRecipientIsReinvitedAfterLeavingTemporarily(t *testing.T) {
 	t.Parallel()
 	s := inprocess.Start(t, nil)
 	ada, bea := s.Guest(t, "Ada").In("tea"), s.Guest(t, "Bea").In("tea")
-	a := startWhisperRoom(ada, bea.User())
+	a := scenario.StartVoiceWhisper(ada, bea.User())
 	scenario.JoinVoiceWhisper(bea, a)
 	bea.MustCall("leave_aside", object{"aside": a.ID, "temporary": true}, nil)
 	bea.MustLeaveRoom()
@@ -148,7 +139,7 @@ func TestHostsControlVoiceWhisperVisibility(t *testing.T) {
 	for _, p := range []*person{ada, bea, cem} {
 		p.In("tea")
 	}
-	a := startWhisperRoom(ada, "bea")
+	a := scenario.StartVoiceWhisper(ada, "bea")
 	scenario.JoinVoiceWhisper(bea, a)
 	signs := func() []client.WhisperingEvent { return testclient.Received[client.WhisperingEvent](cem, "whispering") }
 	require.NoError(t, ada.SpeakAside(t.Context(), a.ID, true))
@@ -163,4 +154,17 @@ func TestHostsControlVoiceWhisperVisibility(t *testing.T) {
 	}
 	require.Empty(t, testclient.Received[any](cem, "aside"))
 	require.Equal(t, 403, ada.ErrorCode("aside", object{"to": []string{"bea"}, "offer": media.Offer(1)}))
+}
+
+func TestVoiceWhisperDoesNotReachARoomThatBansItsSender(t *testing.T) {
+	t.Parallel()
+	s := inprocess.Start(t, scenario.TokensAndGuests)
+	host, troll := s.Member(t, "host", nil), s.Member(t, "troll", nil).In("elsewhere")
+	host.MustMakeRoom(tea, client.RoomSettings{})
+	bea := s.Member(t, "bea", nil).In(tea)
+	a := scenario.StartVoiceWhisper(troll, "bea")
+	scenario.JoinVoiceWhisper(bea, a)
+	scenario.SetRole(host, tea, "troll", "banned")
+	bea.WantVoiceWhisper(a.ID, isEnded)
+	require.Equal(t, 404, bea.ErrorCode("join_aside", object{"aside": a.ID, "offer": media.Offer(1)}))
 }

@@ -10,11 +10,12 @@ import (
 	"hubbub/sfu"
 	"hubbub/signaling/client"
 	"hubbub/signaling/client/vp8"
+	"hubbub/test/helpers/studio"
 	"hubbub/test/helpers/testclient"
 )
 
 func TestWatchListLastsUntilLeave(t *testing.T) {
-	s := startMediaServer(t, sfu.Config{VideoSlots: 2}, slog.New(slog.DiscardHandler))
+	s := studio.Start(t, sfu.Config{VideoSlots: 2}, slog.New(slog.DiscardHandler))
 	var senders []*testclient.Person
 	for _, name := range []string{"Ada", "Bea"} {
 		p := s.Guest(t, name).InWith("tea", client.EngineConfig{}, client.MediaConfig{Camera: vp8.SimulcastCamera()})

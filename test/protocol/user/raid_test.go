@@ -85,7 +85,6 @@ func visiblePosts(p *person, conversation string) (shown []client.Post) {
 }
 
 func TestRaidIsBannedWithEverythingItDid(t *testing.T) {
-	wait.Slow(t)
 	ownedOnEachDatabase(t, func(t *testing.T, s *accountServer, owner *person) {
 		ctx := t.Context()
 		mod, ben := s.staff(owner, "mod", "moderator"), s.reader(owner, "ben")

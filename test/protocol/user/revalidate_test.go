@@ -116,7 +116,6 @@ func stateOf(t *testing.T, err error) string {
 var refreshing = openid.Behavior{Refreshes: true}
 
 func TestDisabledUserLosesAccessWithinInterval(t *testing.T) {
-	wait.Slow(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
 		behavior openid.Behavior
@@ -130,9 +129,6 @@ func TestDisabledUserLosesAccessWithinInterval(t *testing.T) {
 		"claims in UserInfo only": {behavior: openid.Behavior{Refreshes: true, InUserInfo: []string{"groups"}}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if name != "a token per session" {
-				wait.Slow(t)
-			}
 			testSSO(t, c.behavior, nil, func(t *testing.T, s *sso) {
 				laptop, phone, colleague := s.enter("mira", c.sids[0]), s.enter("mira", c.sids[1]), s.enter("noor", "3")
 				time.Sleep(maxSignInAge + revalidateEvery)
@@ -220,7 +216,6 @@ func TestProviderEndsLinksWhereItIsSureOrToldTo(t *testing.T) {
 }
 
 func TestProviderFailureKeepsUsersSignedIn(t *testing.T) {
-	wait.Slow(t)
 	t.Parallel()
 	healthy := openid.Behavior{Refreshes: true, InUserInfo: []string{"groups"}}
 	failing := func(refresh, userInfo *openid.Failure) func(*sso) {
@@ -241,9 +236,6 @@ func TestProviderFailureKeepsUsersSignedIn(t *testing.T) {
 		"wrong client ID":     {func(s *sso) { s.restart(func(p *oidc.Settings) { p.ClientID = "typo" }) }, "--oidc-client-id"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if name != "outage" {
-				wait.Slow(t)
-			}
 			testSSO(t, healthy, nil, func(t *testing.T, s *sso) {
 				mira, noor := s.enter("mira", "1"), s.enter("noor", "2")
 				c.fail(s)
@@ -263,7 +255,6 @@ func TestProviderFailureKeepsUsersSignedIn(t *testing.T) {
 }
 
 func TestNonstandardRejectionExpiresAtMaxAge(t *testing.T) {
-	wait.Slow(t)
 	behavior := openid.Behavior{
 		Refreshes:       true,
 		DisabledFailure: &openid.Failure{Status: http.StatusInternalServerError, Code: "invalid_request"},
@@ -279,7 +270,6 @@ func TestNonstandardRejectionExpiresAtMaxAge(t *testing.T) {
 }
 
 func TestSignInWithoutRefreshTokenExpires(t *testing.T) {
-	wait.Slow(t)
 	testSSO(t, openid.Behavior{}, nil, func(t *testing.T, s *sso) {
 		mira := s.enter("mira", "1")
 		require.Contains(t, s.log.String(), "offline_access")
@@ -299,7 +289,6 @@ func TestSignInWithoutRefreshTokenExpires(t *testing.T) {
 }
 
 func TestChangedSettingsApplyToExistingSessions(t *testing.T) {
-	wait.Slow(t)
 	testSSO(t, refreshing, nil, func(t *testing.T, s *sso) {
 		mira := s.enter("mira", "1")
 		s.at.Behave(openid.Behavior{})
@@ -315,7 +304,6 @@ func TestChangedSettingsApplyToExistingSessions(t *testing.T) {
 
 // With revalidation off, the server stores what earlier releases did.
 func TestLegacySignInsExpireAtMaxAge(t *testing.T) {
-	wait.Slow(t)
 	testSSO(t, refreshing, func(p *oidc.Settings) { p.Revalidate = 0 }, func(t *testing.T, s *sso) {
 		mira, noor := s.enter("mira", "1"), s.enter("noor", "2")
 		noor.connect(client.ConnectParams{}).MustCall("change_account", object{"password": secret}, nil)
@@ -334,7 +322,6 @@ func TestLegacySignInsExpireAtMaxAge(t *testing.T) {
 }
 
 func TestManagedAccountCannotBypassProvider(t *testing.T) {
-	wait.Slow(t)
 	testSSO(t, refreshing, nil, func(t *testing.T, s *sso) {
 		boss := s.browser()
 		boss.signUp("ada", s.owner)

@@ -15,6 +15,7 @@ import (
 	"hubbub/service/media/phone/prompt"
 	"hubbub/sfu/codec"
 	"hubbub/sfu/codec/resample"
+	"hubbub/test/helpers/tier"
 )
 
 // keyTones describes how a phone sends keys.
@@ -130,9 +131,10 @@ func TestSyntheticSpeechPressesNoKeys(t *testing.T) {
 }
 
 func TestRecordedSpeechPressesNoKeys(t *testing.T) {
+	tier.All(t)
 	files, _ := filepath.Glob("/usr/share/pocketsphinx/test/data/*/*.wav") // 16 bits at 16 kHz
-	if testing.Short() || len(files) == 0 {
-		t.Skip("requires pocketsphinx-testdata: make test-all runs it")
+	if len(files) == 0 {
+		t.Skip("requires pocketsphinx-testdata: scripts/install-test-deps all installs it")
 	}
 	var speech []float32
 	for _, file := range files {
