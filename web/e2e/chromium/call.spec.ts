@@ -5,7 +5,7 @@ import { expect, test } from "../src/fixtures.ts";
 
 // A user whose page closes during a call stays listed for the grace period, so each test uses different names.
 
-test("call: ring, accept, talk, enable cameras, hang up", { tag: ["@quick", "@safari"] }, async ({ person }) => {
+test("call: ring, accept, talk, enable cameras, hang up", { tag: "@safari" }, async ({ person }) => {
   const [ada, ben] = [await person("Alva"), await person("Bruno")];
   await ben.beOnline();
   await ada.beOnline();

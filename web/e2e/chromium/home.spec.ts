@@ -2,7 +2,7 @@ import type { Locator } from "@playwright/test";
 import { expectAccessible } from "../src/accessible.ts";
 import { expect, test } from "../src/fixtures.ts";
 import { expectToHear } from "../src/hearing.ts";
-import { ask, House, secondDevice } from "../src/house.ts";
+import { ask, House } from "../src/house.ts";
 import { clickTool } from "../src/message-tools.ts";
 import type { Person } from "../src/person.ts";
 
@@ -19,109 +19,64 @@ const message = (person: Person, text: string | RegExp): Locator =>
   person.get("chat-message").filter({ hasText: text });
 const openMenu = (person: Person, text: string) => clickTool(message(person, text), "message-more");
 
-test(
-  "two users post, reply, edit, react and delete in a persistent room and stay in sync",
-  { tag: "@quick" },
-  async ({ person, server }) => {
-    const house = new House(server);
-    const [ada, ben] = [await person("Ada", { viewport: WIDE }), await person("Ben", { viewport: WIDE })];
-    await house.settle(ada);
-    await ada.get("first-room").click();
-    await ada.get("new-room-name").fill("tea kitchen");
-    await ada.get("make-room").click();
-    await expect(ada.get("read-room")).toHaveAttribute("data-room", "tea-kitchen");
-    await write(ada, "The **kettle** is on");
-    await expect(message(ada, "The kettle is on")).toHaveAttribute("data-status", "sent");
-
-    await house.settle(ben);
-    await ben.page.locator('[data-testid=room-row][data-room="tea-kitchen"]').click();
-    await expect(message(ben, "The kettle is on").locator("strong")).toHaveText("kettle");
-
-    await test.step("a reply quotes the original", async () => {
-      await clickTool(message(ben, "kettle"), "message-reply");
-      await expect(ben.get("answer-target")).toContainText("Ada");
-      await write(ben, "Coming!");
-      await expect(message(ada, "Coming!").getByTestId("answered")).toContainText("kettle");
-    });
-
-    await test.step("reactions are counted, and a click removes one", async () => {
-      await openMenu(ada, "Coming!");
-      await ada.get("quick-reaction").first().click();
-      const reaction = message(ben, "Coming!").getByTestId("reaction");
-      await expect(reaction).toHaveText(/1$/);
-      await reaction.click();
-      await expect(message(ada, "Coming!").getByTestId("reaction")).toHaveText(/2$/);
-      await reaction.click();
-      await expect(message(ada, "Coming!").getByTestId("reaction")).toHaveText(/1$/);
-    });
-
-    await test.step("ArrowUp edits the user's last message", async () => {
-      await ben.get("chat-input").press("ArrowUp");
-      await expect(ben.get("chat-input")).toHaveValue("Coming!");
-      await write(ben, "Coming at eight");
-      await expect(message(ada, "Coming at eight")).toContainText("edited");
-    });
-
-    await test.step("the typing indicator appears", async () => {
-      // The indicator expires, so Ben keeps typing until Ada has seen it.
-      await expect(async () => {
-        await ben.get("chat-input").pressSequentially("wait ");
-        await expect(ada.get("typing")).toContainText("Ben", { timeout: 1000 });
-      }).toPass();
-      await ben.get("chat-input").fill("");
-    });
-
-    await test.step("a deleted message disappears for everyone", async () => {
-      await openMenu(ben, "Coming at eight");
-      await ben.get("message-delete").click();
-      await ben.get("confirm").click();
-      await expect(message(ada, "Coming at eight")).toHaveCount(0);
-      await expect(message(ada, "This message was deleted")).toHaveCount(1);
-    });
-  },
-);
-
-test("unread counts sync across devices, and a mention counts in a room", async ({ person, server }) => {
+test("two users post, reply, edit, react and delete in a persistent room and stay in sync", async ({
+  person,
+  server,
+}) => {
   const house = new House(server);
   const [ada, ben] = [await person("Ada", { viewport: WIDE }), await person("Ben", { viewport: WIDE })];
   await house.settle(ada);
-  await ask(ada.page, [["make_room", { name: "den" }]]);
-  await house.settle(ben);
-  const phone = await secondDevice(ben, "/");
+  await ada.get("first-room").click();
+  await ada.get("new-room-name").fill("tea kitchen");
+  await ada.get("make-room").click();
+  await expect(ada.get("read-room")).toHaveAttribute("data-room", "tea-kitchen");
+  await write(ada, "The **kettle** is on");
+  await expect(message(ada, "The kettle is on")).toHaveAttribute("data-status", "sent");
 
-  await test.step("a direct message", async () => {
-    await ada.get("new-message").click();
-    await ada.get("find-people").fill("Be");
-    await ada.page.locator('[data-testid=found-person][data-name="Ben"]').click();
-    await ada.get("start-writing").click();
-    await expect(ada.get("read-conversation")).toHaveAttribute("data-name", "Ben");
-    await write(ada, "one");
-    await write(ada, "two");
-    for (const page of [ben.page, phone])
-      await expect(page.getByTestId("message-row").getByTestId("unread-count")).toContainText("2");
-    await expect(ada.get("latest")).toHaveText("You: two");
-    await ben.get("message-row").click();
-    await expect(ben.get("unread-line")).toBeVisible();
-    await expect(message(ben, "two")).toBeVisible();
-    for (const page of [ben.page, phone])
-      await expect(page.getByTestId("message-row").getByTestId("unread-count")).toHaveCount(0);
+  await house.settle(ben);
+  await ben.page.locator('[data-testid=room-row][data-room="tea-kitchen"]').click();
+  await expect(message(ben, "The kettle is on").locator("strong")).toHaveText("kettle");
+
+  await test.step("a reply quotes the original", async () => {
+    await clickTool(message(ben, "kettle"), "message-reply");
+    await expect(ben.get("answer-target")).toContainText("Ada");
+    await write(ben, "Coming!");
+    await expect(message(ada, "Coming!").getByTestId("answered")).toContainText("kettle");
   });
 
-  await test.step("a mention in a previously opened room", async () => {
-    const row = (page: Person["page"]) => page.locator('[data-testid=room-row][data-room="den"]');
-    await row(ben.page).click();
-    await expect(ben.get("conversation")).toHaveAttribute("data-loaded", "true");
-    await ben.get("home-start").click();
-    await phone.reload();
-    await expect(phone.getByTestId("latest")).toHaveText("two");
-    await row(ada.page).click();
-    await write(ada, "hello all");
-    for (const page of [ben.page, phone]) await expect(row(page).getByTestId("unread-dot")).toBeVisible();
-    await ada.get("chat-input").pressSequentially("hello @be");
-    await ada.get("whisper-suggestion").click();
-    await expect(ada.get("chat-input")).toHaveValue("hello @Ben ");
-    await ada.get("chat-input").press("Enter");
-    for (const page of [ben.page, phone]) await expect(row(page).getByTestId("unread-count")).toContainText("1");
+  await test.step("reactions are counted, and a click removes one", async () => {
+    await openMenu(ada, "Coming!");
+    await ada.get("quick-reaction").first().click();
+    const reaction = message(ben, "Coming!").getByTestId("reaction");
+    await expect(reaction).toHaveText(/1$/);
+    await reaction.click();
+    await expect(message(ada, "Coming!").getByTestId("reaction")).toHaveText(/2$/);
+    await reaction.click();
+    await expect(message(ada, "Coming!").getByTestId("reaction")).toHaveText(/1$/);
+  });
+
+  await test.step("ArrowUp edits the user's last message", async () => {
+    await ben.get("chat-input").press("ArrowUp");
+    await expect(ben.get("chat-input")).toHaveValue("Coming!");
+    await write(ben, "Coming at eight");
+    await expect(message(ada, "Coming at eight")).toContainText("edited");
+  });
+
+  await test.step("the typing indicator appears", async () => {
+    // The indicator expires, so Ben keeps typing until Ada has seen it.
+    await expect(async () => {
+      await ben.get("chat-input").pressSequentially("wait ");
+      await expect(ada.get("typing")).toContainText("Ben", { timeout: 1000 });
+    }).toPass();
+    await ben.get("chat-input").fill("");
+  });
+
+  await test.step("a deleted message disappears for everyone", async () => {
+    await openMenu(ben, "Coming at eight");
+    await ben.get("message-delete").click();
+    await ben.get("confirm").click();
+    await expect(message(ada, "Coming at eight")).toHaveCount(0);
+    await expect(message(ada, "This message was deleted")).toHaveCount(1);
   });
 });
 
@@ -318,28 +273,6 @@ test("phone: bottom navigation, full-screen rooms and persistent voice controls"
   await expect(ada.get("room-name")).toHaveText("den");
 });
 
-test("a whisper to an account appears once in the room and in their direct messages", async ({ person, server }) => {
-  const house = new House(server);
-  const [ada, guest] = [await person("Ada", { viewport: WIDE }), await person("Gus", { viewport: WIDE })];
-  await house.settle(ada);
-  await ask(ada.page, [["make_room", { name: "den" }]]);
-  await ada.page.locator('[data-testid=room-row][data-room="den"]').click();
-  await ada.get("join-voice").click();
-  await ada.expectConnected();
-  await guest.open("den");
-  await expect(guest.get("lobby-inside")).toContainText("Ada");
-  await guest.join("listen");
-  await guest.say("for all");
-  await expect(ada.get("chat-message")).toHaveText([/for all/]);
-  await guest.say("/w Ada psst");
-  await expect(guest.get("whisper-message")).toHaveAttribute("data-status", "delivered");
-  await expect(ada.get("whisper-message")).toHaveCount(1);
-  await ada.page.locator('[data-testid=message-row][data-name="Gus (guest)"]').click();
-  await expect(message(ada, "psst")).toHaveCount(1);
-  await write(ada, "and back");
-  await expect(guest.get("whisper-message").last()).toContainText("and back");
-});
-
 test("with many rooms, the open room, unread rooms and all users stay reachable", async ({ person, server }) => {
   const house = new House(server);
   const [ada, ben] = [await person("Ada", { viewport: WIDE }), await person("Ben", { viewport: WIDE })];
@@ -389,32 +322,4 @@ test("with many rooms, the open room, unread rooms and all users stay reachable"
     await ada.get("unread-down").click();
     await expect(ada.page.locator('[data-testid=room-row][data-room="room-49"]')).toBeInViewport({ ratio: 1 });
   });
-});
-
-test("the host of an ephemeral room makes it persistent in its settings", async ({ person, server }) => {
-  const house = new House(server);
-  const [ada, ben] = [await person("Ada", { viewport: WIDE }), await person("Ben", { viewport: WIDE })];
-  for (const one of [ada, ben]) {
-    await house.settle(one, "/r/porch");
-    await one.get("join-voice").click();
-    await one.expectConnected();
-  }
-  await expect(ada.get("host-tools")).toBeVisible();
-  await expect(ben.get("room-settings")).toHaveCount(0);
-
-  const gus = await person("Gus", { viewport: WIDE });
-  await gus.enter("porch", "muted");
-  await gus.openChat();
-
-  await ada.get("room-settings").click();
-  await expect(ada.get("room-settings-dialog")).toContainText("its chat starts empty");
-  await ada.get("keep-room").click();
-  await expect(ada.get("room-title-field")).toHaveValue("porch");
-  await ada.get("page-close").click();
-
-  await ada.say("We stay here");
-  for (const one of [ben, gus]) await expect(message(one, "We stay here")).toBeVisible();
-  for (const one of [ada, ben]) await one.get("leave").click();
-  await ben.page.reload();
-  await expect(ben.get("read-room").getByTestId("chat-message")).toContainText("We stay here");
 });

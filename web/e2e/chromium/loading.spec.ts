@@ -9,7 +9,7 @@ import type { Person } from "../src/person.ts";
 const BUDGETS = { "en-GB": 160_000, "zh-CN": 175_000 };
 
 for (const [locale, budget] of Object.entries(BUDGETS)) {
-  test(`the first download stays within its budget: ${locale}`, { tag: "@quick" }, async ({ person, server, room }) => {
+  test(`the first download stays within its budget: ${locale}`, async ({ person, server, room }) => {
     const { page } = await person("Ada", { locale });
     const { bytes, files } = await loadFirstTime(page, `${server.url}/r/${room}`);
     expect(bytes, JSON.stringify(files, null, 1)).toBeLessThan(budget);

@@ -41,41 +41,11 @@ test(
   },
 );
 
-test("a missing microphone shows help", async ({ person, room }) => {
-  const ada = await person("Ada");
-  await ada.page.addInitScript(() => {
-    navigator.mediaDevices.getUserMedia = async () => {
-      throw new DOMException("Requested device not found", "NotFoundError");
-    };
-    navigator.mediaDevices.enumerateDevices = async () => [];
-  });
-  await ada.open(room);
-  await expect(ada.get("microphone-help")).toHaveAttribute("data-problem", "none");
-});
-
 test("an insecure origin shows help", async ({ person, room, server }) => {
   const ada = await person("Ada", { origin: `http://insecure:${server.port}` });
   await ada.open(room);
   expect(await ada.page.evaluate(() => window.isSecureContext)).toBe(false);
   await expect(ada.get("microphone-help")).toHaveAttribute("data-problem", "insecure");
-});
-
-test("Chinese is selected by browser language or by the language switch", async ({ person, room }) => {
-  const ada = await person("小明", { locale: "zh-CN" });
-  await ada.open(room);
-  await expect(ada.page.locator("html")).toHaveAttribute("lang", /^zh/);
-  await expect(ada.get("join")).toHaveText(/\p{Script=Han}/u);
-  await ada.join();
-  await expect(ada.tile(ada)).toBeVisible();
-
-  const ben = await person("Ben");
-  await ben.open(room);
-  await expect(ben.get("join")).toHaveText(/[A-Za-z]/);
-  const language = ben.get("language");
-  if ((await language.evaluate((element) => element.tagName)) === "SELECT") await language.selectOption("zh-CN");
-  else await language.click();
-  await expect(ben.get("join")).toHaveText(/\p{Script=Han}/u);
-  await expect(ben.page.locator("html")).toHaveAttribute("lang", /^zh/);
 });
 
 test("keyboard-only use from the lobby to leaving", async ({ person, room }) => {

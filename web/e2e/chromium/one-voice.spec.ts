@@ -3,7 +3,6 @@ import { expectAccessible } from "../src/accessible.ts";
 import { expect, test } from "../src/fixtures.ts";
 import { expectToHear } from "../src/hearing.ts";
 import { ask, House, secondDevice } from "../src/house.ts";
-import { moderate } from "../src/person-menu.ts";
 import { Person } from "../src/person.ts";
 
 test.use({ serverOptions: { flags: [`--api-key=${API_KEY.id}:${API_KEY.secret}`, "--allow-guests"] } });
@@ -101,7 +100,7 @@ test.describe("signed in", () => {
   });
 });
 
-test("a guest's second tab takes them out of their room", { tag: "@quick" }, async ({ person }) => {
+test("a guest's second tab takes them out of their room", async ({ person }) => {
   const [ada, ben] = [await person("Ada"), await person("Ben")];
   await ben.enter("den");
   await ada.enter("den");
@@ -183,22 +182,4 @@ test("no key turns a private message into a public one", async ({ person }) => {
   await keyboard.press("Escape");
   await keyboard.press("Enter");
   await expect(ben.get("whisper-message")).toHaveText([/first/, /second/]);
-});
-
-test("a move by a host keeps the next message private", async ({ person }) => {
-  const ada = await person("Ada", { token: accessToken("ada", "Ada", "host") });
-  const [ben, cem] = [await person("Ben"), await person("Cem")];
-  await ada.enter("den");
-  await ben.enter("den");
-  await cem.enter("games");
-  await ben.openMenu(ada);
-  await ben.get("person-whisper").click();
-  await ada.openMenu(ben);
-  await moderate(ada, "person-move");
-  await ada.get("move-other").fill("games");
-  await ada.get("move-go").click();
-  await expect(ben.get("brought")).toBeVisible();
-  await ben.say("psst");
-  await ada.openChat();
-  await expect(ada.get("whisper-message")).toHaveText([/psst/]);
 });

@@ -30,7 +30,7 @@ async function expectAboveKeyboard({ page }: Person, view: string): Promise<void
   expect(await measure(0)).toEqual({ top: 0, height: PHONE.viewport.height });
 }
 
-test("a room on an iPhone: camera, wake lock and keyboard", { tag: "@quick" }, async ({ person, room }) => {
+test("a room on an iPhone: camera, wake lock and keyboard", async ({ person, room }) => {
   const [ada, ben] = [await person("Ada", PHONE), await person("Ben")];
   await ada.enter(room);
 

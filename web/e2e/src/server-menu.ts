@@ -1,7 +1,7 @@
-import type { Person } from "./person.ts";
+import type { User } from "./user.ts";
 
 /** Clicks an item of the menu under the server's name. */
-export async function serverMenu(person: Person, testId: string): Promise<void> {
+export async function serverMenu(person: User, testId: string): Promise<void> {
   await person.get("server-name").click();
   await person.get("server-menu").getByTestId(testId).click();
 }

@@ -1,11 +1,11 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
-import { expect, test as base } from "../src/fixtures.ts";
-import { House } from "../src/house.ts";
 import { serverMenu } from "../src/server-menu.ts";
+import { expect, test } from "./dom/fixtures.ts";
+import { House } from "./dom/house.ts";
 
-const test = base.extend({
-  // eslint-disable-next-line no-empty-pattern -- Playwright reads the fixtures from this pattern
+test.override({
+  // eslint-disable-next-line no-empty-pattern -- Vitest reads the fixtures from this pattern
   serverOptions: async ({}, use) => {
     const s3 = createServer((socket) => socket.destroy()).listen(0, "127.0.0.1");
     await once(s3, "listening");
@@ -16,7 +16,7 @@ const test = base.extend({
 });
 
 test("the overview reports an S3 outage", async ({ person, server }) => {
-  const ada = await person("Ada", { viewport: { width: 1280, height: 800 } });
+  const ada = person("Ada");
   await new House(server).settle(ada);
   await serverMenu(ada, "admin");
   await ada.get("admin-overview").click();
