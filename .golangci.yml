@@ -180,6 +180,12 @@ linters:
     rules:
       - path: _test\.go
         linters: [bodyclose, contextcheck, gosec, noctx, perfsprint, unparam]
+      # The helpers that return a response have closed its body, or close it with the test.
+      - path: ^test/helpers/(broadcasts|cli)/
+        linters: [bodyclose]
+      - path: _test\.go
+        text: ^stringsbuilder
+        linters: [modernize]
       # The admission check itself, and the accounts that operators and moderators create.
       - path: _test\.go|^test/|^service/user/(signin/admission|useradmin/operator|accounts/accountdb/bots)\.go$
         linters: [forbidigo]

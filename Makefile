@@ -25,7 +25,7 @@ BENCH ?=
 RUNS ?= 3
 BENCHFLAGS ?=
 
-GOLANGCI_VERSION := v2.15.0
+GOLANGCI_VERSION := 2.12.2
 GOLANGCI := .cache/bin/golangci-lint-$(GOLANGCI_VERSION)
 
 CADDY_VERSION := v2.11.9
@@ -387,8 +387,7 @@ clean: ## Build: Remove build output, but not .cache or node_modules
 	rm -rf bin web/dist/app web/client/dist web/e2e/test-results
 
 $(GOLANGCI):
-	GOBIN=$(CURDIR)/.cache/bin go install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@$(GOLANGCI_VERSION)
-	mv .cache/bin/golangci-lint $@
+	scripts/install-golangci-lint $(GOLANGCI_VERSION) $@
 
 $(CADDY):
 	GOBIN=$(CURDIR)/.cache/bin go install github.com/caddyserver/caddy/v2/cmd/caddy@$(CADDY_VERSION)

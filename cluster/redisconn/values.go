@@ -81,7 +81,7 @@ func (v *Values) Load(ctx context.Context, name string) ([]byte, error) {
 }
 
 func (v *Values) seal(name string, value []byte) []byte {
-	return v.ciphers[0].Seal(nil, nil, value, []byte(name)) //nolint:gosec // the cipher draws the nonce
+	return v.ciphers[0].Seal(nil, nil, value, []byte(name)) // the cipher draws the nonce
 }
 
 // Save replaces a value.

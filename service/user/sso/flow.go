@@ -58,7 +58,7 @@ func (s *Service) sealState(e oidcState, browser string) (string, error) {
 		return "", err
 	}
 	text, err := json.Marshal(e)
-	sealed := sealing.Seal(nil, nil, text, []byte(browser)) //nolint:gosec // it makes a random nonce by itself
+	sealed := sealing.Seal(nil, nil, text, []byte(browser)) // it makes a random nonce by itself
 	return base64.RawURLEncoding.EncodeToString(sealed), err
 }
 

@@ -113,7 +113,7 @@ func (s *Service) saveSession(ctx context.Context, identityID string, who oidc.U
 		return err
 	}
 	session.DueAt = r.nextCheck(who.Refresh)
-	//nolint:gosec // the cipher adds a random nonce
+	// the cipher adds a random nonce
 	session.Token = aead.Seal(nil, nil, []byte(who.Refresh.Token), bound)
 	return s.store.SaveSession(ctx, session)
 }
@@ -236,7 +236,7 @@ func (r *revalidator) rotate(ctx context.Context, l accountdb.Lease, token strin
 	if err != nil {
 		return err
 	}
-	l.Token = aead.Seal(nil, nil, []byte(token), bound) //nolint:gosec // the cipher adds a random nonce
+	l.Token = aead.Seal(nil, nil, []byte(token), bound) // the cipher adds a random nonce
 	for {
 		attempt, cancel := context.WithTimeout(context.WithoutCancel(ctx), accounts.DBTimeout)
 		err := r.store.RotateToken(attempt, l)
