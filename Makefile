@@ -8,6 +8,7 @@ ifndef TOGETHER
 .NOTPARALLEL:
 endif
 .DEFAULT_GOAL := help
+MAKEFLAGS += --no-print-directory
 
 # Arguments for `make run`, as in: make run ARGS='--listen=127.0.0.1:9000'
 ARGS ?=
@@ -16,15 +17,20 @@ export FUZZTIME ?= 30s
 export RAPID_SEED ?= 1
 # Which tests run, as in: make test-go GO_TESTS='./room -run=Host', make e2e E2E='-g mute', make e2e-firefox E2E_FIREFOX='-t mute'
 GO_TESTS ?=
+VIEWS ?=
 E2E ?=
 E2E_FIREFOX ?=
-# ALL=yes adds the race detector, slow tests, Firefox, PostgreSQL, Redis and reverse proxies.
-ALL ?=
+# The tier whose tests a single target such as test-go or e2e runs: core, ci or all. See docs/contribute/testing.md.
+TIER ?= core
+ifeq ($(filter core ci all,$(TIER)),)
+$(error TIER is "$(TIER)", but must be core, ci or all)
+endif
 # Scenarios and repetitions of `make bench`; `bin/bench/bench run --list` lists the scenarios.
 BENCH ?=
 RUNS ?= 3
 BENCHFLAGS ?=
 
+# A version that conda-forge has, which spares compiling it.
 GOLANGCI_VERSION := 2.12.2
 GOLANGCI := .cache/bin/golangci-lint-$(GOLANGCI_VERSION)
 
@@ -50,6 +56,9 @@ WITH_CGO := CGO_ENABLED=1
 # The commit is stamped from git, if this is a repository.
 BUILDVCS := $(shell git rev-parse HEAD >/dev/null 2>&1 && echo true || echo false)
 
+# Test runs end with the wall and CPU time of each step.
+STEP := $(CURDIR)/scripts/step
+
 NPM_STAMP := web/node_modules/.package-lock.json
 PAGE := web/dist/app/index.html
 PAGE_SOURCES := $(shell find web/app web/client -type f -not -path '*/node_modules/*' -not -path '*/dist/*' -not -path '*/.svelte-check/*')
@@ -63,7 +72,7 @@ help: ## Build: List the targets
 
 .PHONY: build
 build: $(PAGE) ## Everyday: Build bin/hubbub with the embedded web app
-	go build -buildvcs=$(BUILDVCS) -o bin/hubbub ./cmd/hubbub
+	$(STEP) 'build the server' go build -buildvcs=$(BUILDVCS) -o bin/hubbub ./cmd/hubbub
 
 .PHONY: ptt
 ptt: ## Build: Build the archives of the push-to-talk program, which bin/hubbub then offers for download
@@ -72,7 +81,7 @@ ptt: ## Build: Build the archives of the push-to-talk program, which bin/hubbub 
 # Precompiles the slow packages that do not embed the web app.
 .PHONY: compiled
 compiled:
-	go build ./cluster/... ./internal/... ./server/... ./service/... ./signaling/...
+	$(STEP) 'download and compile Go packages' go build ./cluster/... ./internal/... ./server/... ./service/... ./signaling/...
 
 .PHONY: run
 run: build ## Everyday: Build and serve on localhost; ARGS='--flag=value ...'
@@ -103,24 +112,47 @@ cluster: build ## Build: Run three nodes and Redis on localhost; ARGS='--flag=va
 	@exec scripts/cluster $(ARGS)
 
 .PHONY: test
-test: test-prepared test-units test-static test-model e2e $(if $(ALL),e2e-firefox e2e-webkit) ## Everyday: Run the Go, TypeScript and Chromium tests; ALL=yes for everything that CI runs
+test: ## Everyday: Test the core: Go, the TypeScript client, the model and a few stories in Chromium
+	@$(STEP) --report 'make test' $(MAKE) tier-core TIER=core
+	@echo
+	@echo 'The core passed. Left out, and how to run it (docs/contribute/testing.md):'
+	@echo '  .ci/run        lint, the other unit, protocol and view tests, the race detector, compatibility,'
+	@echo '                 PostgreSQL, Redis, a failover, and the browser tests of voice and of each screen'
+	@echo '  make test-all  also the other browser tests and faults, slow tests of frozen features, S3, SIP, proxies, WebKitGTK'
+	@echo "  one package    make test-go TIER=ci GO_TESTS=./service/chat/files"
 
-# Downloads and compilation run in parallel.
-.PHONY: test-prepared
-test-prepared:
-	$(MAKE) -j3 TOGETHER=yes test-deps $(PAGE) compiled
+.PHONY: test-ci
+test-ci: ## Tests: What .ci/run adds to make test, with the linters
+	@$(STEP) --report 'make test-ci' $(MAKE) tier-ci TIER=ci
 
-.PHONY: test-units
-test-units:
-	$(MAKE) -j2 TOGETHER=yes test-web test-go
+.PHONY: test-all
+test-all: ## Release checks: Every test, nearly all Go tests with the race detector
+	@$(STEP) --report 'make test-all' $(MAKE) tier-all TIER=all
+
+# The targets of one PARALLEL line overlap. Browser tests do not share the CPUs with anything.
+PARALLEL := $(MAKE) -j3 TOGETHER=yes
+
+.PHONY: tier-core tier-ci tier-all
+tier-core:
+	$(PARALLEL) test-deps test-web-client compiled
+	$(PARALLEL) test-static test-go test-model
+	$(MAKE) e2e
+
+tier-ci:
+	$(MAKE) build
+	$(PARALLEL) test-deps lint-go lint-web
+	$(PARALLEL) test-go test-web
+	$(MAKE) test-race
+	$(MAKE) test-views e2e e2e-firefox
+
+tier-all:
+	$(PARALLEL) test-deps $(PAGE) compiled
+	$(PARALLEL) test-web test-race
+	$(MAKE) test-static test-model test-views e2e e2e-firefox e2e-webkit
 
 .PHONY: test-static
 test-static: build
 	scripts/check-static bin/hubbub
-
-.PHONY: test-all
-test-all: ## Tests: Same as make test ALL=yes: race detector, slow tests, Firefox, PostgreSQL, Redis, proxies
-	$(MAKE) test ALL=yes
 
 .PHONY: test-under-load
 test-under-load: ## Release checks: Run all tests ten times under CPU load, and count the failures
@@ -136,81 +168,95 @@ fresh-machine: ## Release checks: Test the README's commands on a clean Debian (
 	scripts/fresh-machine
 
 .PHONY: test-deps
-test-deps: ## Tests: Install missing test dependencies with apt-get; ALL=yes for all
-	scripts/install-test-deps $(if $(ALL),all)
+test-deps: ## Tests: Install the programs that the tests of TIER need, with apt-get
+	$(STEP) 'install programs' scripts/install-test-deps $(TIER)
 
-# `make lint` vets.
-# With the race detector, a program waits a second before it ends (https://go.dev/doc/articles/race_detector#Options).
-GO_TEST := GORACE="atexit_sleep_ms=0 $${GORACE-}" VERSITYGW=$(CURDIR)/$(VERSITYGW) go test -vet=off -parallel=8 -timeout=15m $(if $(ALL),,-short)
+# The packages that test/tiers/go.txt lists under these names.
+listed = $(shell go list $$(awk -v names=' $(1) ' 'index(names, " " $$1 " ") { print $$2 }' test/tiers/go.txt))
+PACKAGES_core = $(call listed,core)
+PACKAGES_ci = $(call listed,core ci)
+PACKAGES_all = $(PACKAGES_ci)
+
+# `make lint` vets. Tests mostly wait, so more of them run in parallel than there are CPUs.
+TEST_FLAGS := -vet=off -parallel=8 -timeout=15m
+GO_TEST := env TEST_TIER=$(TIER) VERSITYGW=$(CURDIR)/$(VERSITYGW) go test $(TEST_FLAGS)
+# The tests of a tier start the binary that `make build` has built. Those in GO_TESTS build a server if they need one.
+WITH_BINARY := $(if $(GO_TESTS),,HUBBUB_BLACKBOX_BINARY=$(CURDIR)/bin/hubbub)
+GO_TEST_NEEDS := $(if $(GO_TESTS),,build) $(if $(filter all,$(TIER)),$(VERSITYGW))
+
+# In CI, the packages that run with the race detector do not run a second time without it.
+.PHONY: test-go
+test-go: $(GO_TEST_NEEDS) ## Tests: Go tests of TIER; GO_TESTS='./room -run=Host' for some
+	$(WITH_BINARY) $(STEP) 'Go tests' $(GO_TEST) -p=4 \
+		$(or $(GO_TESTS),$(filter-out $(if $(filter ci,$(TIER)),$(call listed,race)),$(PACKAGES_$(TIER))))
 
 # CPU-bound, single-threaded packages such as SQLite are not instrumented: the race detector makes them several
 # times slower. No package that uses sync.Map may be listed: the linker keeps one copy of each generic function,
 # and an uninstrumented copy causes false reports.
 RACE := -race $(patsubst %,-gcflags=%=-race=false,modernc.org/sqlite/lib compress/flate image/... golang.org/x/image/... hubbub/internal/imaging \
 	golang.org/x/crypto/argon2 golang.org/x/crypto/blake2b)
-# These start the server binary and take longest, so they run first.
-WITH_SERVER := $(addprefix hubbub/,test/blackbox/cluster cmd/hubbub test/blackbox test/compatibility)
-# These run without the race detector: they test the server binary, which has it, or have no concurrency. The
-# access matrix repeats the requests of the other protocol tests in some 200 situations. Backups meet the race detector in
-# the tests of the binary.
-WITHOUT_RACE := $(WITH_SERVER) $(addprefix hubbub/,cluster/ownership cmd/internal/chat/plain cmd/internal/chat/screen cmd/apigen docs \
-	internal/imaging internal/imaging/geotag room room/replica sfu/bandwidth sfu/rewrite sfu/opus sfu/relay/format sfu/sdp sfu/speech \
-	sfu/video/encoding api/caller service/chat/push/webpush internal/cors internal/clientip \
-	sfu/opus/ogg sfu/opus/oggopus cmd/archlint service/chat/conversation/tokenizer signaling/client/e2ee \
-	test/protocol/access cmd/internal/backup cmd/internal/locate cmd/internal/settings)
+# With the race detector, a program waits a second before it ends (https://go.dev/doc/articles/race_detector#Options).
+export GORACE := atexit_sleep_ms=0 $(GORACE)
+RACE_TEST := $(WITH_CGO) $(GO_TEST) $(RACE)
 
-# These encode and decode audio in real time, which takes the whole CPU under the race detector, so they run alone.
-REAL_TIME := hubbub/test/protocol/media
-
-# test/sizes belongs to `make sizes`.
-TESTED = $(filter-out hubbub/test/sizes,$(shell go list ./...))
-
-# These run only with ALL=yes, or when GO_TESTS names them: clusters of processes, the comparison with every release,
-# the benchmark tool, and frozen features. Even a package whose tests are skipped takes seconds to compile and link.
-SLOW_PACKAGES := $(addprefix hubbub/,test/blackbox/cluster test/compatibility test/protocol/media cmd/bench% \
-	cmd/internal/backup% cmd/internal/chat% $(addprefix service/media/,broadcast% caption% phone% recording% transcript%))
-
-# Tests mostly wait, so more packages run in parallel than there are CPUs. `go list -export` compiles everything
-# first, without linking, so that compilation does not starve the media tests.
-.PHONY: test-go
-test-go: $(if $(ALL),$(VERSITYGW)) ## Tests: Go tests; GO_TESTS='./room -run=Host' for some, ALL=yes for all with the race detector
+# `go list -export` compiles first, without linking, so that compilation does not starve the media tests.
+.PHONY: test-race
+test-race: $(GO_TEST_NEEDS) ## Tests: Concurrent Go code with the race detector; GO_TESTS for some, TIER=all for all Go tests
 ifneq ($(GO_TESTS),)
-	$(if $(ALL)$(filter -race,$(GO_TESTS)),$(WITH_CGO)) $(GO_TEST) $(if $(ALL),$(RACE)) $(GO_TESTS)
-else ifneq ($(ALL),)
-	$(WITH_CGO) go list -export $(RACE) ./... >/dev/null
-	export TEST_SERVER_FLAGS='$(RACE)'; $(GO_TEST) -p=2 $(WITHOUT_RACE) & \
-	trap 'kill $$! 2>/dev/null || true' EXIT; \
-	$(WITH_CGO) $(GO_TEST) $(RACE) -p=3 $(filter-out $(WITHOUT_RACE) $(REAL_TIME),$(TESTED)) && wait $$! || { wait; exit 1; }
-	$(WITH_CGO) $(GO_TEST) $(RACE) -parallel=4 $(REAL_TIME)
+	$(RACE_TEST) $(GO_TESTS)
+else ifneq ($(TIER),all)
+	$(STEP) 'compile with the race detector' env $(WITH_CGO) go list -export -test $(RACE) $(call listed,race) >/dev/null
+	$(WITH_BINARY) $(STEP) 'Go tests with the race detector' env $(RACE_TEST) -p=3 $(call listed,race)
 else
-	$(GO_TEST) -p=5 $(filter-out $(SLOW_PACKAGES),$(WITH_SERVER) $(filter-out $(WITH_SERVER),$(TESTED)))
+	$(STEP) 'compile with the race detector' env $(WITH_CGO) go list -export $(RACE) ./... >/dev/null
+	TEST_SERVER_FLAGS='$(RACE)' $(STEP) 'Go tests of a server with the race detector' $(GO_TEST) -p=2 $(call listed,no-race)
+	$(STEP) 'Go tests with the race detector' env $(RACE_TEST) -p=3 $(filter-out $(call listed,no-race real-time),$(PACKAGES_all))
+	$(STEP) 'real-time Go tests with the race detector' env $(RACE_TEST) -p=1 -parallel=4 $(call listed,real-time)
 endif
 
-.PHONY: test-web
+.PHONY: test-web test-web-client
 test-web: $(NPM_STAMP) ## Tests: TypeScript unit tests
-	cd web && npm test --workspaces --if-present
+	cd web && TEST_TIER=$(TIER) $(STEP) 'TypeScript tests' npm test --workspaces --if-present
+
+# It waits for the web app, which the server's build needs sooner.
+test-web-client: $(PAGE)
+	cd web && TEST_TIER=$(TIER) $(STEP) 'TypeScript tests of the client' npm test --workspace=client
 
 .PHONY: test-model
 test-model: build ## Tests: Search generated steps for an unnamed listener; MODEL_SEED=7 MODEL_SECONDS=600 for others
-	cd web/e2e && npm run model
+	cd web/e2e && $(STEP) 'model test' npm run model
+
+.PHONY: test-views
+test-views: build ## Tests: The web app's views in jsdom, against the server; VIEWS='-t invite' for some
+	cd web/e2e && $(STEP) 'view tests' npm run views -- $(VIEWS)
+
+# Playwright's lists of tests (https://playwright.dev/docs/test-cli#test-list). CI has already run those of the core.
+CHROMIUM_core := --project=page --test-list=$(CURDIR)/bin/test/chromium-core.txt
+CHROMIUM_ci := --project=page --project=browser --test-list=$(CURDIR)/bin/test/chromium-ci.txt \
+	--test-list-invert=$(CURDIR)/bin/test/chromium-core.txt
+
+bin/test/chromium-%.txt: test/tiers/chromium.txt
+	mkdir -p $(@D)
+	sed -n 's/^$*  *//p' $< >$@
 
 .PHONY: e2e
-e2e: build ## Tests: Quick Chromium tests; E2E='-g mute' for some, ALL=yes for all
-	go build -o bin/test/helpers/encryptedecho ./test/helpers/encryptedecho
-	cd web/e2e && npm run chromium -- $(if $(ALL),,--project=page) $(or $(E2E),$(if $(ALL),,--grep=@quick))
+e2e: build bin/test/chromium-core.txt bin/test/chromium-ci.txt ## Tests: Chromium tests of TIER; E2E='-g mute' for some of any tier
+	$(if $(E2E)$(filter-out core,$(TIER)),go build -o bin/test/helpers/encryptedecho ./test/helpers/encryptedecho)
+	cd web/e2e && $(STEP) 'Chromium tests' npm run chromium -- $(or $(E2E),$(CHROMIUM_$(TIER)))
 
 .PHONY: e2e-firefox
-e2e-firefox: build ## Tests: Firefox tests, in a network namespace (root or sudo)
-	go build -o bin/test/authority ./test/helpers/acme/authority
-	cd web/e2e && ../../scripts/in-network-namespace ../../scripts/with-null-audio npm run firefox -- $(E2E_FIREFOX)
+e2e-firefox: build ## Tests: Firefox tests, in a network namespace (root or sudo); TIER=ci for only one call
+	$(if $(filter-out ci,$(TIER)),go build -o bin/test/authority ./test/helpers/acme/authority)
+	cd web/e2e && $(STEP) 'Firefox tests' ../../scripts/in-network-namespace ../../scripts/with-null-audio npm run firefox -- \
+		$(or $(E2E_FIREFOX),$(if $(filter ci,$(TIER)),firefox/talk.test.ts -t 'hear exactly'))
 
 .PHONY: e2e-webkit
 e2e-webkit: build ## Tests: Sign-in, chat and settings in WebKitGTK
-	cd web/e2e && npm run webkit
+	cd web/e2e && $(STEP) 'WebKitGTK tests' npm run webkit
 
 .PHONY: kills
 kills: ## Release checks: Kill servers and databases 200 times, and check that no acknowledged message is lost (10 min)
-	go test -run=SurvivesKill -count=1 -timeout=60m ./cmd/hubbub -kills=100
+	go test -run=SurvivesKill -count=1 -timeout=60m ./cmd/hubbub/test/outage -kills=100
 
 MEASUREMENTS := first-load main-thread join-time first-picture lip-sync noise lossy-sound merged-sound listen-start call-conditions delay push-to-talk encryption
 
@@ -245,18 +291,19 @@ lint-tools: $(GOLANGCI) $(NPM_STAMP)
 lint: lint-tools ## Everyday: Run the linters, the type checkers and the format checks
 	$(MAKE) -j2 --output-sync TOGETHER=yes lint-go lint-web
 
-# `run` reports the files that the formatters would change, too.
+# `run` reports the files that the formatters would change, too. In CI it collects garbage less often, which saves about
+# a quarter of its CPU time and takes 6 GB of memory.
 .PHONY: lint-go
-lint-go:
-	$(GOLANGCI) run
-	GOOS=windows go build -o /dev/null ./cmd/hubbub-ptt
-	go run ./cmd/archlint
+lint-go: $(GOLANGCI)
+	$(if $(filter ci,$(TIER)),GOGC=300 GOMEMLIMIT=6GiB) $(STEP) golangci-lint $(GOLANGCI) run
+	GOOS=windows $(STEP) 'build hubbub-ptt for Windows' go build -o /dev/null ./cmd/hubbub-ptt
+	$(STEP) archlint go run ./cmd/archlint
 
 .PHONY: lint-web
 lint-web: $(NPM_STAMP)
-	cd web && npm run check --workspaces --if-present
-	cd web && npm run format:check
-	cd web && npm run lint
+	cd web && $(STEP) 'svelte-check and tsc' npm run check --workspaces --if-present
+	cd web && $(STEP) Prettier npm run format:check
+	cd web && $(STEP) ESLint npm run lint
 
 .PHONY: fmt
 fmt: lint-tools ## Everyday: Format the Go and web code
@@ -349,7 +396,7 @@ compatibility-records: ## Release checks: Build every release, and record what i
 	for release in $(RELEASES); do $(MAKE) compatibility-record RELEASE=$$release; done
 
 compatibility-record: $(RELEASED)
-	HUBBUB_BLACKBOX_BINARY=$(CURDIR)/$(RELEASED) $(GO_TEST) -count=1 ./test/compatibility -record=$(RELEASE)
+	HUBBUB_BLACKBOX_BINARY=$(CURDIR)/$(RELEASED) go test $(TEST_FLAGS) -count=1 ./test/compatibility -record=$(RELEASE)
 
 .PHONY: upgrade
 upgrade: upgrade-go upgrade-tabs ## Release checks: Upgrade from a release with Go clients and open browser tabs; RELEASE=v0.1.0 (5 min)
@@ -387,7 +434,7 @@ clean: ## Build: Remove build output, but not .cache or node_modules
 	rm -rf bin web/dist/app web/client/dist web/e2e/test-results
 
 $(GOLANGCI):
-	scripts/install-golangci-lint $(GOLANGCI_VERSION) $@
+	$(STEP) 'install golangci-lint' scripts/install-golangci-lint $(GOLANGCI_VERSION) $@
 
 $(CADDY):
 	GOBIN=$(CURDIR)/.cache/bin go install github.com/caddyserver/caddy/v2/cmd/caddy@$(CADDY_VERSION)
@@ -399,9 +446,9 @@ $(VERSITYGW):
 
 $(NPM_STAMP): web/package-lock.json
 	@command -v npm >/dev/null || { echo 'The web app needs Node 20.19 or newer and npm (the server alone: go build ./cmd/hubbub)' >&2; exit 1; }
-	cd web && npm ci
+	cd web && $(STEP) 'npm ci' npm ci
 	@touch $@
 
 $(PAGE): $(NPM_STAMP) $(PAGE_SOURCES)
-	cd web && npm run build --workspace=app
+	cd web && $(STEP) 'build the web app' npm run build --workspace=app
 	@touch $@

@@ -50,7 +50,7 @@ jobs:
             .cache/bin
           key: ci-${{ hashFiles('go.sum', 'web/package-lock.json', 'Makefile') }}
           restore-keys: ci-
-      # Without micromamba, it skips the tests with FFmpeg and MediaMTX.
+      # Without micromamba, it compiles golangci-lint once, for the cache.
       - run: .ci/run
       - if: failure()
         uses: actions/upload-artifact@v4

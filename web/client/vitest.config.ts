@@ -5,7 +5,7 @@ export default defineConfig({
   test: {
     include: ["test/**/*.test.ts"],
     setupFiles: ["test/setup.ts"],
-    provide: { propertySeed: Number(process.env["PROPERTY_SEED"] ?? 1), allTests: Boolean(process.env["ALL"]) },
+    provide: { propertySeed: Number(process.env["PROPERTY_SEED"] ?? 1), allCases: process.env["TEST_TIER"] !== "core" },
     testTimeout: 60_000,
     pool: "threads",
     isolate: false,

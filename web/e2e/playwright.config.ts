@@ -1,22 +1,13 @@
-import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { defineConfig } from "@playwright/test";
 import { CHROMIUM, CHROMIUM_ARGS, CHROMIUM_SHELL, CHROMIUM_SHELL_ARGS } from "./src/browsers.ts";
 
 const testDir = join(import.meta.dirname, "chromium");
 
-/** The files with a quick test. Playwright compiles and loads every matching file before it applies `--grep`. */
-function quickFiles(): string[] {
-  return readdirSync(testDir, { recursive: true, encoding: "utf8" }).filter(
-    (file) => file.endsWith(".spec.ts") && readFileSync(join(testDir, file), "utf8").includes("@quick"),
-  );
-}
-
 const shell = { launchOptions: { executablePath: CHROMIUM_SHELL, args: CHROMIUM_SHELL_ARGS } };
 
 export default defineConfig<{ safari: boolean }>({
   testDir,
-  testMatch: process.argv.includes("--grep=@quick") ? quickFiles().map((file) => `**/chromium/${file}`) : undefined,
   forbidOnly: Boolean(process.env.CI),
   // A test that passes only on retry has found a bug.
   retries: 0,

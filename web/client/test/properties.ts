@@ -3,9 +3,9 @@ import { inject } from "vitest";
 declare module "vitest" {
   interface ProvidedContext {
     propertySeed: number;
-    allTests: boolean;
+    allCases: boolean;
   }
 }
 
-/** How many cases a generated test tries: all with `ALL=yes`, and otherwise a tenth. */
-export const cases = (all: number): number => (inject("allTests") ? all : Math.ceil(all / 10));
+/** How many cases a generated test tries: a tenth in `make test`, and otherwise all. */
+export const cases = (all: number): number => (inject("allCases") ? all : Math.ceil(all / 10));

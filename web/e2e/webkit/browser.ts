@@ -112,7 +112,7 @@ export class WebKit {
     const env = { PATH: process.env.PATH, HOME: this.home, LANG: "C.UTF-8", ...variables };
     const child = spawn(program, args, { env, stdio: ["ignore", "pipe", "ignore"] });
     await once(child, "spawn").catch((cause: unknown) => {
-      throw new Error(`${program} did not start; \`make test-deps ALL=yes\` installs it`, { cause });
+      throw new Error(`${program} did not start; \`make test-deps TIER=all\` installs it`, { cause });
     });
     this.processes.push(child);
     return child;
