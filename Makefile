@@ -33,6 +33,9 @@ BENCHFLAGS ?=
 # A version that conda-forge has, which spares compiling it.
 GOLANGCI_VERSION := 2.12.2
 GOLANGCI := .cache/bin/golangci-lint-$(GOLANGCI_VERSION)
+# Each checkout has its own cache. Findings are cached by content but with absolute paths, so those of another checkout
+# escape the exclusions here (golangci/golangci-lint#6656).
+export GOLANGCI_LINT_CACHE ?= $(CURDIR)/.cache/golangci-lint
 
 CADDY_VERSION := v2.11.9
 CADDY := .cache/bin/caddy-$(CADDY_VERSION)
