@@ -42,8 +42,8 @@ func (c claim) beats(other claim) bool {
 }
 
 // exclusiveVoice keeps a session out of voice unless it holds its user's newest claim. Every such session remembers the
-// newest claim that it has seen, so there is no state per user, and a session that was displaced while disconnected
-// cannot come back. A nil exclusiveVoice restricts nothing.
+// newest claim that it has seen, so that one which was displaced while disconnected cannot come back. [pastClaims] does
+// so once the sessions have ended. A nil exclusiveVoice restricts nothing.
 type exclusiveVoice struct {
 	session *session
 	// moving is held while the session joins a room or is taken out of one.
@@ -114,6 +114,7 @@ func (ss *Sessions) ClaimVoice(ctx context.Context, seat caller.Seat, room strin
 // assert takes a new claim, and applies it on all nodes.
 func (v *exclusiveVoice) assert(ctx context.Context, c claim) {
 	v.hold(c)
+	v.session.sessions.pastClaims.remember(c, v.session.QuotaKey())
 	v.session.sessions.applyClaim(c)
 	v.session.sessions.spreadClaim(ctx, c)
 }
@@ -183,8 +184,9 @@ func (ss *Sessions) newClaim(user, room string) claim {
 	}
 }
 
-// applyClaim gives this node's sessions of a user the newest among a claim and theirs, and returns it.
+// applyClaim gives this node's sessions of a user the newest among a claim and those known here, and returns it.
 func (ss *Sessions) applyClaim(c claim) claim {
+	c = ss.pastClaims.newest(c)
 	for applied := (claim{}); applied != c; {
 		applied = c
 		for _, client := range ss.hub.Known(c.User) {

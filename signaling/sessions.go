@@ -32,7 +32,8 @@ type Sessions struct {
 	nodes    Cluster
 	erasing  func(user string) // see [Features]
 
-	lastClaim atomic.Int64 // the stamp of the last voice claim made here
+	lastClaim  atomic.Int64 // the stamp of the last voice claim made here
+	pastClaims *pastClaims
 
 	grace     time.Duration // grace period for resuming a broken connection
 	unlimited bool          // sessions are exempt from quotas
@@ -53,22 +54,23 @@ type Sessions struct {
 // newSessions creates a server's session manager and registers its RPC handlers.
 func newSessions(ctx context.Context, cfg Config, auth *Auth) *Sessions {
 	ss := &Sessions{
-		auth:      auth,
-		rooms:     cfg.Rooms,
-		catalog:   cfg.Catalog,
-		hub:       cfg.Hub,
-		registry:  newRegistry(cfg.Hub),
-		tokens:    cfg.Tokens,
-		presence:  cfg.Presence,
-		nodes:     cfg.Nodes,
-		intake:    cfg.Intake,
-		grace:     cfg.Grace,
-		unlimited: cfg.Unlimited,
-		ctx:       ctx,
-		tasks:     cfg.Tasks,
-		guard:     cfg.Guard,
-		log:       cfg.Logger,
-		journal:   accesslog.New(cfg.Logger),
+		auth:       auth,
+		rooms:      cfg.Rooms,
+		catalog:    cfg.Catalog,
+		hub:        cfg.Hub,
+		registry:   newRegistry(cfg.Hub),
+		pastClaims: newPastClaims(maxPastClaims),
+		tokens:     cfg.Tokens,
+		presence:   cfg.Presence,
+		nodes:      cfg.Nodes,
+		intake:     cfg.Intake,
+		grace:      cfg.Grace,
+		unlimited:  cfg.Unlimited,
+		ctx:        ctx,
+		tasks:      cfg.Tasks,
+		guard:      cfg.Guard,
+		log:        cfg.Logger,
+		journal:    accesslog.New(cfg.Logger),
 	}
 	ss.invited = make(chan struct{}, 1)
 	ss.tasks.Loop(ctx, func() { ss.watchInvitations(ctx) })

@@ -103,6 +103,20 @@ func TestRejoinNeverDisplacesNewerVoiceSession(t *testing.T) {
 	}
 }
 
+func TestOfflineDeviceStaysOutAfterTheNewerSessionHasEnded(t *testing.T) {
+	onOneAndTwoNodes(t, func(t *testing.T, a, b *inprocess.Server) {
+		laptop := a.Exclusive(t, "ada", "").In("den")
+		laptop.Abort()
+		time.Sleep(2 * inprocess.Grace)
+		b.Exclusive(t, "ada", "").In("games").Abort()
+		time.Sleep(2 * inprocess.Grace)
+
+		returned := a.Exclusive(t, "ada", "")
+		require.Equal(t, "games", rejoin(returned, laptop.Joined))
+		require.True(t, isSeated(returned.In("den")), "the user may still ask to join")
+	})
+}
+
 func TestOneOfConcurrentExclusiveJoinsStays(t *testing.T) {
 	onOneAndTwoNodes(t, func(t *testing.T, a, b *inprocess.Server) {
 		var joins sync.WaitGroup
