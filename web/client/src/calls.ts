@@ -20,6 +20,8 @@ export class Calls {
   #open: readonly Call[] = [];
   /** The ids of the calls that we saw another session place or answer. */
   readonly #witnessed = new Set<string>();
+  /** When this client last placed or accepted a call, in Unix milliseconds. */
+  takenAt: number | undefined;
 
   constructor(request: RequestFn, changed: (call: Call) => void) {
     this.#request = request;
@@ -50,11 +52,13 @@ export class Calls {
 
   /** Not retried, because it would ring twice. */
   async call(to: string, media: CallMedia): Promise<Call> {
+    this.takenAt = Date.now();
     return this.#record(await this.#request("call", { to, media }, { repeat: false }));
   }
 
   /** Not retried: a second accept is indistinguishable from another device having accepted. */
   async answer(id: string, accept: boolean): Promise<Call> {
+    if (accept) this.takenAt = Date.now();
     return this.#record(await this.#request("answer", { call: id, accept }, { repeat: false }));
   }
 

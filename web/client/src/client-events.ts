@@ -1,3 +1,4 @@
+import type { HubbubError } from "./core/errors.js";
 import type { ConnectionState, Ended, StateDetail } from "./core/options.js";
 import type { Call, Home, MovedEvent, Person, RoomSettingsEvent, Whisper } from "./core/protocol.js";
 import type { Aside } from "./media/asides.js";
@@ -28,6 +29,11 @@ export type ClientEvents = {
   roomSettings: (settings: RoomSettingsEvent) => void;
   /** A host asks us to `join` another room. See `ClientOptions.moves`. */
   moved: (move: MovedEvent) => void;
+  /**
+   * A token from `setToken` was accepted, or else `error` says why not. The session then goes on with the previous token
+   * until that expires, and the new one is tried again.
+   */
+  renewal: (error: HubbubError | undefined) => void;
   /** The session ended and will not reconnect. Not emitted after `close()`. */
   ended: (why: Ended) => void;
 };

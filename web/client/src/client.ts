@@ -118,6 +118,7 @@ export class Client extends Emitter<ClientEvents> {
       notification: (link, ...notification) => this.#dispatch(link, ...notification),
       rejoin: (link, how) => this.#current.rejoin(link, how),
       hint: (hint) => this.room?.hint(hint),
+      renewed: (error) => this.emit("renewal", error),
       ended: (why) => this.#ended(why),
     });
     const request: RequestFn = (method, params, how) => this.#session.request(method, params, how);
@@ -261,6 +262,11 @@ export class Client extends Emitter<ClientEvents> {
    */
   setToken(token: NonNullable<ClientOptions["token"]>): void {
     this.#session.setToken(token);
+  }
+
+  /** @internal Applies changes of the options that the client was created with. Audio is not interrupted. */
+  optionsChanged(): void {
+    this.#session.replaceLink();
   }
 
   /**
@@ -478,6 +484,7 @@ export class Client extends Emitter<ClientEvents> {
     if (move.id === this.#lastMove) return;
     this.#lastMove = move.id;
     if (move.resume !== undefined) this.#session.setResumeToken(move.resume);
+    this.#current.checkAbsence(); // the next room is joined with this one's mute state
     // The server must not be able to take an open microphone out of an encrypted room.
     if (this.room?.name === move.from && this.room.key === undefined) this.emit("moved", move);
   }

@@ -50,8 +50,9 @@ export class CurrentRoom {
       onAbort(options.signal, () => cancel.abort(new HubbubError(0, "closed", "the join was cancelled"))),
     ];
     const queue = this.#queue;
+    const requestedAt = options.requestedAt ?? this.#requestedAt(name, options);
     const joined = abortable(
-      queue.then(() => this.#join(name, options, cancel.signal)),
+      queue.then(() => this.#join(name, { ...options, requestedAt }, cancel.signal)),
       cancel.signal,
     );
     // A join that is cancelled in the queue must not let the next one overtake the first.
@@ -67,9 +68,9 @@ export class CurrentRoom {
 
   /** Rejoins the room, if any, on a new link. */
   async rejoin(link: Link, how: Rejoin): Promise<{ mediaReady: Promise<void> }> {
-    this.#absence?.check();
+    this.checkAbsence();
     const rejoined = await this.room?.rejoin(link, how);
-    this.#tabs?.announce();
+    this.#claimAmongTabs();
     return rejoined ?? { mediaReady: Promise.resolve() };
   }
 
@@ -79,7 +80,7 @@ export class CurrentRoom {
     if (!options.muteAfterAbsence || this.#absence) return;
     this.#absence = new AbsenceWatch(
       () => session.state === "connected",
-      () => this.room?.stopAfterAbsence(),
+      () => options.muteAfterAbsence && this.room?.stopAfterAbsence(),
     );
     onAbort(session.lifetime, () => {
       this.#absence?.close();
@@ -87,8 +88,19 @@ export class CurrentRoom {
     });
   }
 
+  /** Applies an absence that no timer has noticed yet. */
+  checkAbsence(): void {
+    this.#absence?.check();
+  }
+
   leaveFinishedCall(): void {
     if (this.room && this.#parts.calls.hasFinished(this.room.name)) void this.room.leave();
+  }
+
+  /** A call's room is joined in response to the server. The user asked for it when they placed or answered the call. */
+  #requestedAt(name: string, { takeOver }: JoinOptions): number {
+    const isOwnCall = name.startsWith(CALL_PREFIX) && !takeOver;
+    return (isOwnCall ? this.#parts.calls.takenAt : undefined) ?? Date.now();
   }
 
   async #join(nameOrLink: string, given: JoinOptions, signal: AbortSignal): Promise<Room> {
@@ -136,8 +148,9 @@ export class CurrentRoom {
       if (owned && track.value?.readyState === "live") track.value.stop();
       throw error;
     }
+    this.checkAbsence(); // before it would count for this room
     this.#room = room;
-    this.#guard(room);
+    this.#guard(room, options);
     this.#parts.entered(room);
     // The call has ended during the join. The caller needs time to listen for `left`.
     if (calls.hasFinished(name)) setTimeout(() => this.leaveFinishedCall());
@@ -157,23 +170,32 @@ export class CurrentRoom {
   }
 
   /** Applies the client's options that keep the user from being heard unawares, until the room is left. */
-  #guard(room: Room): void {
+  #guard(room: Room, { requestedAt = Date.now() }: JoinOptions): void {
+    const isOutdated = this.#parts.options.muteAfterAbsence && this.#absence?.outdates(requestedAt);
+    if (isOutdated) room.stopAfterAbsence(true);
+    this.#claimAmongTabs();
+    room.on("left", () => this.#claimAmongTabs());
+  }
+
+  /** Announces an exclusive client's room to the browser's other tabs. Outside a room, it stops listening to them. */
+  #claimAmongTabs(): void {
     const { session, options, calls } = this.#parts;
-    if (this.#absence?.isReturning) room.stopAfterAbsence(true); // the user may have asked for it long ago
-    const joinedAt = Date.now() * 1_000; // for a server that gives no claim
-    if (options.exclusive)
-      this.#tabs = new TabClaims({
-        own: () => ({ server: session.url, user: room.self.user, room: room.name, claim: room.claim ?? joinedAt }),
-        isOwnCall: (name) => calls.open.some((call) => call.room === name),
-        displaced: (to) => {
-          const call = calls.open.find((call) => call.room === room.name && call.room !== to);
-          room.displace(to);
-          if (call) calls.hangup(call.id).catch(() => undefined);
-        },
-      });
-    room.on("left", () => {
+    const { room } = this;
+    if (!room || !options.exclusive) {
       this.#tabs?.close();
       this.#tabs = undefined;
+      return;
+    }
+    if (this.#tabs) return this.#tabs.announce();
+    const joinedAt = Date.now() * 1_000; // for a server that gives no claim
+    this.#tabs = new TabClaims({
+      own: () => ({ server: session.url, user: room.self.user, room: room.name, claim: room.claim ?? joinedAt }),
+      isOwnCall: (name) => calls.open.some((call) => call.room === name),
+      displaced: (to) => {
+        const call = calls.open.find((call) => call.room === room.name && call.room !== to);
+        room.displace(to);
+        if (call) calls.hangup(call.id).catch(() => undefined);
+      },
     });
   }
 }

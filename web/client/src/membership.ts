@@ -266,10 +266,11 @@ export class Membership {
     chat.catchUp();
   }
 
-  #joined({ room, participant }: JoinResult): void {
+  #joined({ room, participant, claim }: JoinResult): void {
     const { video, chat } = this.#parts;
     const isNew = participant.id !== this.#selfId;
     const otherRoom = room.createdAt !== this.info.createdAt;
+    this.#claim = claim ?? this.#claim;
     this.#selfId = participant.id;
     this.#selfBefore = participant;
     if (otherRoom) chat.restart();

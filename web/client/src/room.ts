@@ -59,6 +59,8 @@ export class Room extends RoomHosting {
   readonly captions: Captions;
   /** @internal Receives the text whispers of an encrypted room. */
   onwhisper: (whisper: Whisper) => void = () => {};
+  /** @internal Called before each mute that the application or an absence causes, also if the user is muted already. */
+  onmute: (cause: "application" | "absence") => void = () => {};
   /** @internal Those who hear the microphone through a voice whisper. */
   whisperAudience: () => readonly User[] = () => [];
   /** @internal */
@@ -199,6 +201,7 @@ export class Room extends RoomHosting {
     signal.throwIfAborted();
     const room = new Room(session, name, options, keyring);
     room.audio.begin(track, owned);
+    room.audio.media.playbackDelay = options.playbackDelay;
     // Until `join` has resolved. The server handles this `leave` after the `join`, and before the next one.
     onAbort(signal, () => {
       room.close("left");
@@ -330,6 +333,7 @@ export class Room extends RoomHosting {
   async setMuted(muted: boolean): Promise<void> {
     this.assertJoined();
     const call = ++this.#muteCalls;
+    if (muted) this.onmute("application");
     if (!muted && !this.microphone) await this.audio.acquireMicrophone();
     // A mute during the permission prompt wins.
     if (call === this.#muteCalls) await this.#membership.setMuted(muted);
@@ -418,6 +422,7 @@ export class Room extends RoomHosting {
   /** @internal Turns off everything that the user sends. `wasOn`: they may expect to be sending. */
   stopAfterAbsence(wasOn = this.#isOn): void {
     this.#muteCalls++; // an unmute may be waiting for the microphone
+    this.onmute("absence");
     this.video.stop();
     this.#afterAbsence ||= wasOn; // before `muted`, whose listeners may ask why
     this.#membership.mute();

@@ -146,6 +146,23 @@ it("mutes a join that completes after sleep, but not one that the user asks for 
   expect((await client.join("den", { microphone: true })).muted).toBe(false);
 });
 
+it("does not mute a join that the user asks for in the moment of their return", async () => {
+  const { client } = await enter("ann", "den", { muteAfterAbsence: true });
+  vi.setSystemTime(Date.now() + 180_000);
+  expect((await client.join("games", { microphone: true })).publishing).toMatchObject({
+    muted: false,
+    afterAbsence: false,
+  });
+});
+
+it("mutes a call that was answered before sleep and is joined after it", async () => {
+  const { client } = await enter("ann", "den", { muteAfterAbsence: true });
+  server.answers["answer"] = () => ({ result: { call } });
+  await client.answer(call.id, true);
+  vi.setSystemTime(Date.now() + 180_000);
+  expect((await client.join(call.room, { microphone: true, encryption: "off" })).muted).toBe(true);
+});
+
 it.each([
   ["eight hours of sleep", { muteAfterAbsence: true }, 8 * 3_600_000, 0, true],
   ["a long outage", { muteAfterAbsence: true }, 0, 70_000, true],

@@ -1,7 +1,5 @@
 /** Milliseconds without the server after which the user may have forgotten the room. Twice the default grace period. */
-const LONG_ABSENCE = 60_000;
-/** Milliseconds after the return in which work from before the absence may still complete. */
-const AFTERMATH = 5_000;
+export const LONG_ABSENCE = 60_000;
 const TICK = 1_000;
 
 /** Detects that a page has been asleep, frozen or disconnected for long. */
@@ -11,17 +9,17 @@ export class AbsenceWatch {
   readonly #timer = setInterval(() => this.check(), TICK);
   // Date, not performance.now(): the latter stands still during sleep on some systems.
   #lastPresent = Date.now();
-  #returningUntil = 0;
+  #lastDetected = -Infinity;
 
   constructor(isConnected: () => boolean, absent: () => void) {
     this.#isConnected = isConnected;
     this.#absent = absent;
   }
 
-  /** Whether the page is still absent, or has only just returned. */
-  get isReturning(): boolean {
+  /** Whether a request that the user made at this Unix time is from before an absence. */
+  outdates(requestedAt: number): boolean {
     this.check();
-    return Date.now() < this.#returningUntil;
+    return this.#lastDetected > requestedAt && Date.now() - requestedAt > LONG_ABSENCE;
   }
 
   /** Calls `absent` if it is due. After sleep, other timers may run before this one. */
@@ -29,8 +27,9 @@ export class AbsenceWatch {
     const now = Date.now();
     const isAbsent = now - this.#lastPresent > LONG_ABSENCE;
     if (isAbsent || this.#isConnected()) this.#lastPresent = now;
-    if (isAbsent || (now < this.#returningUntil && !this.#isConnected())) this.#returningUntil = now + AFTERMATH;
-    if (isAbsent) this.#absent();
+    if (!isAbsent) return;
+    this.#lastDetected = now;
+    this.#absent();
   }
 
   close(): void {

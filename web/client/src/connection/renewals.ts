@@ -1,3 +1,4 @@
+import { toHubbubError, type HubbubError } from "../core/errors.js";
 import type { ClientOptions } from "../core/options.js";
 import type { ConnectResult } from "../core/protocol.js";
 import type { Link } from "./link.js";
@@ -12,6 +13,8 @@ export interface RenewalHandlers {
   /** These members of the `connect` result changed. */
   renewed: (changed: Partial<ConnectResult>) => void;
   resumeToken: (resume: string) => void;
+  /** The token that was set last has been accepted, or an attempt with it has failed. */
+  tried: (error: HubbubError | undefined) => void;
 }
 
 /** An access token is renewed this long before expiry, or in its last quarter if that is shorter. */
@@ -106,13 +109,19 @@ export class Renewals {
       if (token === undefined || !isCurrent()) return;
       const { resume, ...renewed } = await link.request("renew", { token });
       if (link !== this.#handlers.link()) return;
-      if (isCurrent()) this.#tokenIsNew = false;
+      const acceptsNewToken = isCurrent() && this.#tokenIsNew;
+      if (acceptsNewToken) this.#tokenIsNew = false;
       this.#handlers.resumeToken(resume);
       this.#handlers.renewed(renewed);
       this.#renewTokenLater(link, renewed.expires);
+      if (acceptsNewToken) this.#handlers.tried(undefined);
     });
-    // Retry until the server closes the connection. The reconnect then fetches a new token.
-    attempt.catch(() => isCurrent() && this.#renewTokenAfter(RENEWAL_RETRY, link));
+    attempt.catch((cause: unknown) => {
+      if (!isCurrent()) return;
+      // Retry until the server closes the connection. The reconnect then fetches a new token.
+      this.#renewTokenAfter(RENEWAL_RETRY, link);
+      if (this.#tokenIsNew) this.#handlers.tried(toHubbubError(cause));
+    });
     return (this.#attempt = attempt);
   }
 

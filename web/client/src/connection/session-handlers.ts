@@ -1,3 +1,4 @@
+import type { HubbubError } from "../core/errors.js";
 import type { ConnectionState, Ended, StateDetail } from "../core/options.js";
 import type { ConnectResult } from "../core/protocol.js";
 import type { Hint } from "./environment.js";
@@ -16,6 +17,8 @@ export interface SessionHandlers {
    */
   rejoin: (link: Link, how: Rejoin) => Promise<{ mediaReady: Promise<void> }>;
   hint: (hint: Hint) => void;
+  /** The outcome of an attempt to apply a new token. */
+  renewed?: (error: HubbubError | undefined) => void;
   ended: (why: Ended) => void;
 }
 

@@ -14,7 +14,7 @@ import { CloseCode, type ConnectResult } from "../core/protocol.js";
 import { ReconnectPolicy } from "./reconnect.js";
 import { Renewals } from "./renewals.js";
 import { requestWithRetries } from "./request.js";
-import { notConnected, userChanged } from "./session-errors.js";
+import { connectionLost, notConnected, userChanged } from "./session-errors.js";
 import type { SessionHandlers } from "./session-handlers.js";
 import type { Closed } from "./rpc.js";
 import { openStandby } from "./standby.js";
@@ -57,6 +57,7 @@ export class Session {
     welcome: () => this.welcome,
     renewed: (changed) => (this.#welcome = { ...this.welcome, ...changed }),
     resumeToken: (resume) => (this.#resume = resume),
+    tried: (error) => this.#handlers.renewed?.(error),
   });
   readonly #backoff = new Backoff();
   #stopWatching: (() => void) | undefined;
@@ -216,6 +217,11 @@ export class Session {
     if (this.#resume !== undefined) this.#resume = resume;
   }
 
+  /** Continues on a new link, if there is one to replace. */
+  replaceLink(): void {
+    if (this.#state === "connected") void this.#move(MOVE_TIMEOUT);
+  }
+
   /** Leaves immediately and stops reconnecting. */
   close(): void {
     const link = this.#link;
@@ -266,7 +272,7 @@ export class Session {
     // An expired access token is recoverable if there is a token provider.
     const renewable = cause.code === CloseCode.Unauthorized && typeof this.token === "function";
     let decision = this.#policy.closed(renewable ? CloseCode.Abandoned : cause.code, cause.reason);
-    let error = new HubbubError(0, "disconnected", cause.reason || "connection lost", { closeCode: cause.code });
+    let error = connectionLost(cause);
     for (; ; standby = undefined) {
       if (!decision.retry) return this.#end(decision.ended);
       if (!standby) {

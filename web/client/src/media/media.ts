@@ -43,6 +43,8 @@ export class Media {
   #peer: Peer | undefined;
   #monitor: Monitor | undefined;
   #playback: Playback | undefined;
+  /** A new connection's playback waits for it. */
+  playbackDelay: Promise<void> | undefined;
   #state: MediaState = "none";
   #problem: MediaProblem | undefined;
   readonly #table = new SlotTable();
@@ -165,6 +167,7 @@ export class Media {
     // Music mode changed during negotiation.
     if (peer.music !== this.#music) void this.#negotiateMusic(peer).catch(() => undefined);
     if (this.#videoSlots !== undefined) void this.showVideo(this.#videoSlots).catch(() => undefined);
+    if (this.playbackDelay) await this.playbackDelay;
     const playback = new Playback(peer.receivers, this.listening, () => this.#blockedChanged());
     if (old.peer?.state === "connected") await peer.settled(HANDOVER_TIMEOUT);
     if (peer.drain) await peer.drain.finish(room?.participants ?? []);

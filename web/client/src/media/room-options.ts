@@ -35,6 +35,10 @@ export interface JoinOptions extends EncryptionOptions {
   claim?: number | undefined;
   /** Cancels the join, which then rejects with `closed`. It has no effect once `join` has resolved. */
   signal?: AbortSignal;
+  /** @internal When the user asked for the join, in Unix milliseconds. See `ClientOptions.muteAfterAbsence`. */
+  requestedAt?: number | undefined;
+  /** @internal No audio output is opened until it has resolved. */
+  playbackDelay?: Promise<void>;
 }
 
 /**
