@@ -2,9 +2,13 @@
 import { appendFile, copyFile, readFile, writeFile } from "node:fs/promises";
 
 const root = new URL("../", import.meta.url);
-const { name, version, description, license, type, sideEffects, exports, peerDependencies, peerDependenciesMeta } =
-  JSON.parse(await readFile(new URL("package.json", root), "utf8"));
+// The package is released with the server.
+const version = (await readFile(new URL("../../cmd/hubbub/version.txt", root), "utf8")).trim().replace(/^v/u, "");
+const { name, description, license, type, sideEffects, exports, peerDependencies, peerDependenciesMeta } = JSON.parse(
+  await readFile(new URL("package.json", root), "utf8"),
+);
 const built = (source, ending) => source.replace(/^\.\/src\/(.*)\.ts$/u, `./$1${ending}`);
+const publicEntries = Object.entries(exports).filter(([entry]) => !entry.startsWith("./internal/"));
 const published = {
   name,
   version,
@@ -16,10 +20,7 @@ const published = {
   sideEffects: [...sideEffects.map((source) => built(source, ".js")), "./hubbub-room.js"],
   exports: {
     ...Object.fromEntries(
-      Object.entries(exports).map(([entry, source]) => [
-        entry,
-        { types: built(source, ".d.ts"), default: built(source, ".js") },
-      ]),
+      publicEntries.map(([entry, source]) => [entry, { types: built(source, ".d.ts"), default: built(source, ".js") }]),
     ),
     "./hubbub-room.js": "./hubbub-room.js",
   },

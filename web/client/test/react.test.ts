@@ -1,11 +1,13 @@
 import { createElement, useEffect, type ReactNode } from "react";
 import { renderToString } from "react-dom/server";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { Client } from "../src/client.js";
 import type { Call } from "../src/core/protocol.js";
 import { sleep } from "../src/core/sleep.js";
-import { rememberMicrophone } from "../src/element/chosen-microphone.js";
 import * as Hubbub from "../src/react/index.js";
+import { rememberDevice } from "../src/voice/chosen-devices.js";
 import { fakeBrowser, FakeTrack, type FakeBrowser } from "./fakes/browser.js";
+import { probe } from "./fakes/provider.js";
 import { perform, strictRoot } from "./fakes/react.js";
 import { FakeServer, participant } from "./fakes/server.js";
 
@@ -29,13 +31,6 @@ afterEach(async () => {
   vi.useRealTimers();
   vi.unstubAllGlobals();
 });
-
-/** A component that calls a hook, and the hook's latest result. */
-function probe<T>(hook: () => T): { element: ReactNode; current: T } {
-  const Probe = () => void (result.current = hook());
-  const result = { element: createElement(Probe), current: undefined as T };
-  return result;
-}
 
 const provider = (children: ReactNode[], props: Partial<Hubbub.HubbubProviderProps> = {}) =>
   createElement(Hubbub.HubbubProvider, { url: "https://voice.example", name: "Ann", ...props }, ...children);
@@ -119,7 +114,7 @@ describe("a room", () => {
   });
 
   it("opens the microphone that the user has chosen in this tab, or else the default one", async () => {
-    rememberMicrophone("headset");
+    rememberDevice("microphone", "headset");
     const open = vi.spyOn(browser.devices, "getUserMedia");
     open.mockRejectedValueOnce(new DOMException("", "OverconstrainedError"));
     const room = probe(() => Hubbub.useRoom("lounge"));
@@ -144,12 +139,12 @@ describe("a room", () => {
       const { join } = Hubbub.useRoom("lounge", options);
       return void useEffect(() => void join(), [join]);
     };
-    const client = probe(Hubbub.useClient);
-    await show(client, { element: createElement(Lounge, { options: {} }) });
-    const join = vi.spyOn(client.current, "join").mockReturnValue(new Promise(() => {}));
-    await show(client, { element: createElement(Lounge, { options: { key: "late" } }) });
+    await show({ element: createElement(Lounge, { options: {} }) });
+    const join = vi.spyOn(Client.prototype, "join").mockReturnValueOnce(new Promise(() => {}));
+    await show({ element: createElement(Lounge, { options: { key: "late" } }) });
     expect([microphone.readyState, count("leave")]).toEqual(["ended", 1]);
     expect(join.mock.calls).toMatchObject([["lounge", { key: "late" }]]);
+    join.mockRestore();
   });
 
   it("works with the functions from before its join, and forgets their errors", async () => {
@@ -169,7 +164,7 @@ describe("a room", () => {
     expect([acquire.mock.calls.length, count("chat")]).toEqual([1, 1]);
   });
 
-  it("is not joined if its component unmounts during the permission prompt", async () => {
+  it("is left if its component unmounts during the permission prompt", async () => {
     const getUserMedia = browser.devices.getUserMedia.bind(browser.devices);
     browser.devices.getUserMedia = (wanted) => sleep(2_000).then(() => getUserMedia(wanted));
     const room = probe(() => Hubbub.useRoom("lounge"));
@@ -178,7 +173,7 @@ describe("a room", () => {
     expect(room.current.joining).toBe(true);
     await show();
     await perform(() => {}, 2_000);
-    expect([microphone.readyState, count("join")]).toEqual(["ended", 0]);
+    expect([microphone.readyState, count("leave")]).toEqual(["ended", 1]);
   });
 
   it("is joined without a microphone that is blocked, and says why", async () => {
@@ -217,13 +212,12 @@ describe("a room", () => {
     await show(room, camera);
     await perform(room.current.join);
     vi.spyOn(room.current.room!, "camera", "get").mockReturnValue({} as MediaStreamTrack);
-    vi.spyOn(room.current.room!, "acquireCamera").mockRejectedValue(new Error("timed out"));
     const setCamera = vi.spyOn(room.current.room!, "setCamera").mockResolvedValue();
     const participant = { ...server.self, serverMuted: true, timedOut: true };
     await notify("participant_updated", { version: 2, participant });
     expect(setCamera).toHaveBeenCalledWith(null);
     await perform(() => camera.current.setEnabled(true));
-    expect(camera.current.error?.message).toBe("timed out");
+    expect(camera.current).toMatchObject({ restriction: "timedOut", error: { reason: "forbidden" } });
     await notify("participant_updated", { version: 3, participant: server.self });
     expect(camera.current.error).toBeUndefined();
   });
@@ -402,7 +396,7 @@ describe("a call", () => {
   it("is hung up if its room cannot be joined", async () => {
     server.answers["join"] = () => ({ error: { code: 400, message: "bad offer" } });
     await answer();
-    expect([calls.current.error?.message, microphone.readyState, count("hangup")]).toEqual(["bad offer", "ended", 1]);
+    expect([calls.current.error?.message, browser.devices.requested, count("hangup")]).toEqual(["bad offer", [], 1]);
   });
 
   it("releases the microphone on hangup without waiting for the server", async () => {

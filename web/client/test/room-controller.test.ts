@@ -2,17 +2,19 @@ import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { Client } from "../src/client.js";
 import type { ControlledElement } from "../src/element/controller-types.js";
 import { RoomController } from "../src/element/room-controller.js";
-import { fakeBrowser } from "./fakes/browser.js";
+import { Store } from "../src/react/store.js";
+import { fakeBrowser, type FakeBrowser } from "./fakes/browser.js";
 import { FakeServer, participant, settle } from "./fakes/server.js";
 
 let server: FakeServer;
+let browser: FakeBrowser;
 let element: { server: string; room: string; name: string; captions: boolean; readonly muted: boolean };
 let controller: RoomController;
 let events: string[];
 
 beforeEach(() => {
   vi.useFakeTimers();
-  fakeBrowser();
+  browser = fakeBrowser();
   server = new FakeServer();
   events = [];
   element = {
@@ -94,7 +96,7 @@ it("joins muted if a recording was not shown beforehand", async () => {
     result: { ...server.joined(request), room: { ...server.room, recording: { id: "r1" } } },
   });
   const room = await controller.join();
-  expect([room.muted, controller.mutedForRecording, controller.recorded]).toEqual([true, true, true]);
+  expect([room.muted, controller.mutedForRecording, controller.notice.recorded]).toEqual([true, true, true]);
 });
 
 it.each([{ broadcast: { listeners: 1 } }, { captions: { transcribing: true } }])(
@@ -129,9 +131,13 @@ it("turns captions on with its property, and off again if the server refuses", a
     final: true,
     time: 0,
   });
-  expect([controller.transcribing, room.captions.lines.length, events]).toEqual([true, 1, ["joined", "caption"]]);
+  expect([controller.notice.transcribing, room.captions.lines.length, events]).toEqual([
+    true,
+    1,
+    ["joined", "caption"],
+  ]);
   server.connection.notify("room_updated", { version: 3, room: server.room });
-  expect(controller.transcribing).toBe(false);
+  expect(controller.notice.transcribing).toBe(false);
 
   await controller.leave();
   server.answers["captions"] = () => ({ error: { code: -32601, message: "method not found" } });
@@ -163,4 +169,106 @@ it("leaves its room for a call on the page's client, and never closes that", asy
   await controller.join();
   await controller.leave();
   expect([client.state, client.room]).toEqual(["connected", undefined]);
+});
+
+it("ends the call of the page's client when it joins", async () => {
+  const client = new Client({ url: "https://voice.example", name: "Ann" });
+  const call = { id: "c1", from: { id: "u-bob" }, to: { id: "u-ann" }, room: "call:c1", state: "accepted" };
+  server.answers["hangup"] = () => ({ result: { call: { ...call, state: "ended" } } });
+  Object.assign(element, { client });
+  await client.join(call.room, { encryption: "off" });
+  server.connection.notify("call", { call });
+  await controller.join();
+  expect([client.room?.name, client.calls]).toEqual(["lounge", []]);
+});
+
+it("does not ask a listener for the microphone", async () => {
+  server.self = { ...server.self, role: "listener" };
+  server.room = { ...server.room, participants: [server.self] };
+  await controller.join();
+  expect([browser.devices.requested, controller.muted, events]).toEqual([[], true, ["joined"]]);
+});
+
+it("is joined while a permission prompt is ignored", async () => {
+  browser.devices.getUserMedia = () => new Promise(() => {});
+  const joined = controller.join();
+  await vi.advanceTimersByTimeAsync(2_000);
+  expect([controller.room?.name, controller.muted, events]).toEqual(["lounge", true, ["joined"]]);
+  await controller.leave();
+  await expect(joined).rejects.toMatchObject({ reason: "closed" });
+});
+
+it.each([
+  [true, "garden", ["joined", "left", "joined", "moved"]],
+  [false, "lounge", ["joined"]],
+])("with follow-moves %s, a host's move leads to %s", async (followMoves, room, expected) => {
+  Object.assign(element, { followMoves });
+  await controller.join();
+  server.connection.notify("moved", { id: "m1", from: "lounge", room: "garden", by: { id: "u-bob", name: "Bob" } });
+  await vi.advanceTimersByTimeAsync(5_000);
+  expect([controller.room?.name, controller.muted, events]).toEqual([room, false, expected]);
+  expect([element.room, server.connection.last("connect")?.params["moves"]]).toEqual([
+    "lounge",
+    followMoves || undefined,
+  ]);
+});
+
+it("is muted by a move into a recorded room", async () => {
+  Object.assign(element, { followMoves: true });
+  await controller.join();
+  server.room = { ...server.room, recording: { id: "r1", by: { id: "u-bob", name: "Bob" }, since: 1 } };
+  server.connection.notify("moved", { id: "m1", from: "lounge", room: "garden", by: { id: "u-bob", name: "Bob" } });
+  await vi.advanceTimersByTimeAsync(5_000);
+  expect([controller.movedTo, controller.muted, controller.mutedForRecording]).toEqual(["garden", true, true]);
+});
+
+it.each([true, false])("with unattended %s, it is heard after a long outage, or else muted", async (unattended) => {
+  Object.assign(element, { unattended });
+  await controller.join();
+  server.reachable = false;
+  server.connection.close(1006);
+  await vi.advanceTimersByTimeAsync(70_000);
+  server.reachable = true;
+  await vi.advanceTimersByTimeAsync(11_000);
+  expect([controller.reconnecting, controller.muted]).toEqual([false, !unattended]);
+});
+
+it("becomes exclusive without leaving its room", async () => {
+  const room = await controller.join();
+  server.answers["join"] = (request) => ({ result: { ...server.joined(request), claim: 7 } });
+  Object.assign(element, { exclusive: true });
+  controller.changed();
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect(server.connection.last("connect")?.params).toMatchObject({ exclusive: true, resume: "resume-1" });
+  expect([controller.room, room.claim, events]).toEqual([room, 7, ["joined"]]);
+  await controller.leave();
+});
+
+it("shows the room that a hook has joined, and leaves it only by its own button", async () => {
+  vi.stubGlobal(
+    "IntersectionObserver",
+    class {
+      observe() {}
+      disconnect() {}
+    },
+  );
+  const store = new Store({ url: "https://voice.example", name: "Ann" }, { kept: "unset" });
+  store.start();
+  Object.assign(element, { client: store, isConnected: true });
+  controller.changed();
+  await settle();
+  await store.handleOf("lounge").join(() => store.requestFor({}));
+  expect([controller.room, events]).toEqual([store.room, ["joined"]]);
+
+  Object.assign(element, { isConnected: false });
+  controller.detached();
+  await settle();
+  expect([controller.room, store.room?.name]).toEqual([undefined, "lounge"]);
+
+  Object.assign(element, { isConnected: true });
+  controller.changed();
+  await vi.advanceTimersByTimeAsync(10);
+  await controller.leave();
+  expect([store.room, store.voice.seat]).toEqual([undefined, undefined]);
+  store.stop();
 });

@@ -12,6 +12,8 @@ export interface ControlledElement extends Element {
   readonly token: Token;
   readonly client: Client | undefined;
   readonly exclusive: boolean;
+  readonly followMoves: boolean;
+  readonly unattended: boolean;
   readonly muted: boolean;
   captions: boolean;
   readonly people: readonly Participant[];

@@ -1,7 +1,7 @@
 import type { HubbubError } from "../core/errors.js";
 import type { MicrophoneError } from "../media/microphone.js";
 import type { RoomLeftReason } from "../media/room-options.js";
-import type { Call, Caption, Participant, Whisper } from "../core/protocol.js";
+import type { Call, Caption, MovedEvent, Participant, Whisper } from "../core/protocol.js";
 import type { Room } from "../room.js";
 
 /** The element's events: `CustomEvent`s that do not bubble. */
@@ -10,6 +10,8 @@ export interface HubbubRoomEvents {
   joined: CustomEvent<Room>;
   /** Left the room, voluntarily (`left`) or not. */
   left: CustomEvent<RoomLeftReason>;
+  /** A host has moved the user, after `left` and `joined`. See `followMoves`. */
+  moved: CustomEvent<MovedEvent>;
   /** `people` has changed. */
   people: CustomEvent<readonly Participant[]>;
   speaking: CustomEvent<{ readonly participant: Participant; readonly speaking: boolean }>;
@@ -23,6 +25,6 @@ export interface HubbubRoomEvents {
   whisper: CustomEvent<Whisper & { readonly encrypted?: true }>;
   /** One of the user's calls rings or has changed. Taking it needs a `client`, with which this is not emitted. */
   call: CustomEvent<Call>;
-  /** Joining or opening the microphone failed. The element also shows the error. */
+  /** Joining, a move or opening the microphone failed. */
   failed: CustomEvent<HubbubError | MicrophoneError>;
 }

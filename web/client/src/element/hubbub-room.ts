@@ -37,19 +37,19 @@ declare global {
 const Base = typeof HTMLElement === "undefined" ? (class {} as unknown as typeof HTMLElement) : HTMLElement;
 
 /** Attributes that are properties, too. */
-const NAMES = ["server", "room", "name", "token", "muted", "captions", "exclusive"] as const;
+const NAMES = ["server", "room", "name", "token", "muted", "captions", "exclusive", "unattended"] as const;
 
 /**
  * `<hubbub-room>`: an embeddable voice room.
  *
  * Attributes: `server` (`https://host`, by default the page's origin); `room`; `name`, `token` or `token-url` (with
- * none, the user enters a name); `room-key` for end-to-end encryption; `muted`; `captions`; `exclusive`; `lang`, which
- * is inherited.
+ * none, the user enters a name); `room-key` for end-to-end encryption; `muted`; `captions`; `exclusive`;
+ * `follow-moves`; `unattended`; `lang`, which is inherited.
  *
  * Changes made in one task are applied together after it, except that muting is immediate.
  */
 export class HubbubRoom extends Base {
-  static readonly observedAttributes = [...NAMES, "room-key", "token-url", "lang"];
+  static readonly observedAttributes = [...NAMES, "room-key", "token-url", "follow-moves", "lang"];
   /** Default for elements without a `server` attribute. */
   static server: string | undefined;
   /** Starts the encryption worker, for a bundler that does not emit it by itself. Set it before joining. */
@@ -162,22 +162,39 @@ export class HubbubRoom extends Base {
   }
 
   set captions(shown: boolean | undefined) {
-    if (shown !== undefined && shown !== null)
-      this.#set("captions", Boolean(shown) || String(shown) === "" ? "" : undefined);
+    if (shown !== undefined && shown !== null) this.#setFlag("captions", shown);
   }
 
-  /** One voice session per person, from the next join on. See `ClientOptions.exclusive`. */
+  /** One voice session per person. See `ClientOptions.exclusive`. */
   get exclusive(): boolean {
     return isSet(this.getAttribute("exclusive"));
   }
 
   set exclusive(exclusive: boolean | undefined) {
-    this.#set("exclusive", Boolean(exclusive) || String(exclusive) === "" ? "" : undefined);
+    this.#setFlag("exclusive", exclusive);
+  }
+
+  /** Lets hosts move the user to another room. `room` keeps its value, and `joined` is the room that they are in. */
+  get followMoves(): boolean {
+    return isSet(this.getAttribute("follow-moves"));
+  }
+
+  set followMoves(follows: boolean | undefined) {
+    this.#setFlag("follow-moves", follows);
+  }
+
+  /** Nobody is at the page, so it returns unmuted after a long outage. See `ClientOptions.muteAfterAbsence`. */
+  get unattended(): boolean {
+    return isSet(this.getAttribute("unattended"));
+  }
+
+  set unattended(unattended: boolean | undefined) {
+    this.#setFlag("unattended", unattended);
   }
 
   /**
    * The page's own client, to join with instead of a new one. A call that it joins then takes the user out of the
-   * element's room. The element never closes it, and leaves when it is replaced.
+   * element's room, and joining that ends the call. The element never closes it, and leaves when it is replaced.
    */
   get client(): Client | undefined {
     return this.#client;
@@ -198,7 +215,10 @@ export class HubbubRoom extends Base {
     return [...(this.#controller.room?.participants.values() ?? [])];
   }
 
-  /** Joins the room, with a microphone if available. Rejects with a `HubbubError`, including when `leave` interrupts it. */
+  /**
+   * Joins the room, and then opens the microphone if the user may speak. Resolves after a permission prompt, whereas the
+   * `joined` event does not wait for that. Rejects with a `HubbubError`, including when `leave` interrupts it.
+   */
   join(): Promise<Room> {
     return this.#controller.join();
   }
@@ -209,7 +229,7 @@ export class HubbubRoom extends Base {
 
   connectedCallback(): void {
     // Properties set before the element was upgraded shadow its accessors.
-    for (const name of [...NAMES, "roomKey", "tokenUrl", "client"] as const) {
+    for (const name of [...NAMES, "roomKey", "tokenUrl", "followMoves", "client"] as const) {
       if (!Object.hasOwn(this, name)) continue;
       const value = this[name];
       Reflect.deleteProperty(this, name);
@@ -260,6 +280,11 @@ export class HubbubRoom extends Base {
     else this.setAttribute(name, value);
   }
 
+  /** Templates pass a bare attribute as the empty string. */
+  #setFlag(name: string, value: boolean | undefined): void {
+    this.#set(name, Boolean(value) || String(value) === "" ? "" : undefined);
+  }
+
   /** Set if `room` is the link of an encrypted room, whose key must not be used as a name. */
   get #keyLink(): ReturnType<typeof parseRoomLink> {
     const link = parseRoomLink(this.getAttribute("room") ?? "");
@@ -271,7 +296,7 @@ export class HubbubRoom extends Base {
   }
 
   #show(): void {
-    const room = this.#controller.room;
+    const { room, notice } = this.#controller;
     this.#panel?.show({
       words: this.#words,
       phase: room ? "in" : this.#controller.active ? "joining" : "out",
@@ -282,11 +307,11 @@ export class HubbubRoom extends Base {
       muted: this.muted,
       canSpeak: typeof this.#controller.restriction !== "object",
       playbackBlocked: room?.playbackBlocked ?? false,
-      recorded: this.#controller.recorded,
-      transcribing: this.#controller.transcribing,
+      recorded: notice.recorded,
+      transcribing: notice.transcribing,
       room,
-      listeners: this.#controller.broadcast?.listeners,
-      namedSpeakers: this.#controller.broadcast?.showSpeakers === true,
+      listeners: notice.broadcast?.listeners,
+      namedSpeakers: notice.broadcast?.showSpeakers === true,
       microphones: this.#controller.microphones,
       microphone: room?.publishing.microphone?.getSettings().deviceId ?? "",
       message: this.#message(room),
@@ -295,7 +320,8 @@ export class HubbubRoom extends Base {
 
   #message(room: Room | undefined): string {
     const words = this.#words;
-    const { problem, microphoneProblem, reconnecting, mutedForRecording, restriction } = this.#controller;
+    const { problem, microphoneProblem, reconnecting, mutedForRecording, restriction, movedTo, notice } =
+      this.#controller;
     if (!room) return problem ? words.problems[problem] : "";
     if (reconnecting) return words.reconnecting;
     if (room.encryption.state === "failed") return describeFailure(words, room.encryption);
@@ -306,8 +332,9 @@ export class HubbubRoom extends Base {
     if (microphoneProblem) return words.microphones[microphoneProblem];
     if (room.publishing.afterAbsence) return words.mutedAfterAbsence;
     if (mutedForRecording && room.recording) return words.joinedMuted;
-    if (mutedForRecording && (room.broadcast || this.#controller.transcribing)) return words.joinedMutedLive;
-    return restriction ? words.restrictions.lifted : "";
+    if (mutedForRecording && (room.broadcast || notice.transcribing)) return words.joinedMutedLive;
+    if (restriction) return words.restrictions.lifted;
+    return movedTo === undefined ? "" : words.movedTo(movedTo);
   }
 }
 

@@ -17,6 +17,8 @@ interface HubbubRoomProps extends EventProps {
   muted?: boolean | undefined;
   captions?: boolean | undefined;
   exclusive?: boolean | undefined;
+  "follow-moves"?: boolean | undefined;
+  unattended?: boolean | undefined;
   /** Needs React 19. In React 18, set the property through a ref. */
   client?: HubbubRoom["client"];
   /** React 18 does not map `className` for custom elements. */

@@ -1,60 +1,68 @@
 import type { Client } from "../client.js";
 import { onAbort } from "../core/abort.js";
 import { HubbubError, toHubbubError } from "../core/errors.js";
-import { listMicrophones, MicrophoneError, type AudioDevice, type MicrophoneProblem } from "../media/microphone.js";
+import { listMicrophones, type AudioDevice, type MicrophoneError } from "../media/microphone.js";
+import type { MicrophoneProblem } from "../media/microphone.js";
 import type { Room } from "../room.js";
-import { continues, Credentials, type Token } from "./credentials.js";
-import { rememberMicrophone } from "./chosen-microphone.js";
+import { rememberDevice } from "../voice/chosen-devices.js";
+import { VoiceController, type Stay } from "../voice/controller.js";
+import { roomDevices } from "../voice/room-devices.js";
+import type { Seat } from "../voice/seat.js";
+import { CaptureNotice } from "./capture-notice.js";
 import type { ControlledElement, ControllerView } from "./controller-types.js";
-import { EncryptedRoomMemory, encryptionOptions, watchWorker } from "./encryption-options.js";
+import { continues, Credentials, type Token } from "./credentials.js";
+import { EncryptedRoomMemory, encryptionOptions } from "./encryption-options.js";
 import { refusesThisPage } from "./origin.js";
-import type { BroadcastStatus } from "../core/protocol.js";
-import { isUnannounced, RecordingWatch, type Capture } from "./recording-watch.js";
+import { isUnannounced } from "./recording-watch.js";
 import { restrictionOf, type Restriction } from "./restriction.js";
+import { forwardEvents } from "./room-events.js";
 import { roomIdOf, saveSession, takeSavedSession, type SavedSession } from "./saved-session.js";
-import { assertCurrent, joinRoom, newClient, type Visit } from "./visit.js";
+import { assertCurrent, newClient, sharedVoiceOf, updateOptions, type Visit } from "./visit.js";
 import { problemOf, problemOfError, type Problem } from "./words.js";
-
-/** Larger rooms would flood screen readers with join and leave announcements. */
-const MAX_ANNOUNCED = 25;
 
 /** Milliseconds within which a new token function must show that the user is still the same. */
 const TOKEN_TIMEOUT = 10_000;
 
-/** The session lifecycle of `<hubbub-room>`: joins, moves, resumes and leaves as the element's properties change. */
+const NOTHING_SHOWN = { recorded: false, broadcast: false, transcribed: false };
+
+/**
+ * Adapts `<hubbub-room>` to the voice controller. It turns changes of the element's properties into a client and a join,
+ * and shows what becomes of that seat.
+ */
 export class RoomController {
   /** The name that the user entered. */
   enteredName = "";
+  readonly notice: CaptureNotice;
   readonly #element: ControlledElement;
   readonly #view: ControllerView;
   readonly #encrypted = new EncryptedRoomMemory();
   #visit: Visit | undefined;
-  #room: Room | undefined;
+  /** The room on display, and the functions that stop following it. */
+  #shown: { readonly room: Room; readonly stops: (() => void)[] } | undefined;
   #entering: Promise<Room> | undefined;
   /** Set while changes wait to be applied. */
   #pending: ReturnType<typeof setTimeout> | undefined;
+  #stopMirroring: (() => void) | undefined;
   #wasRemoved = false;
-  /** Outlives a visit, so that no later one starts with an open microphone. */
+  /** The mute state while there is no seat, so that no later visit starts with an open microphone. */
   #muted = false;
   /** The page has set `muted` to false, which is not applied yet. */
   #unmuting = false;
   #mutedForRecording = false;
   /** A restriction has applied since the user last spoke. */
   #wasRestricted = false;
-  #watch: RecordingWatch | undefined;
-  /** The `#roomId` of the room that was last known to be recorded. */
-  #recordedRoomId: string | undefined;
-  /** The result of the last poll, and the `#roomId` of its room. */
-  #polled: (Capture & { id: string }) | undefined;
   /** Guest token, to keep the identity when rejoining that server. */
   #guest: { server: string | undefined; token: string } | undefined;
   #problem: Problem | undefined;
-  #microphoneProblem: MicrophoneProblem | undefined;
+  #microphoneError: MicrophoneError | undefined;
+  /** The seat's `microphoneError` that was last reported. */
+  #reportedError: unknown;
   #microphones: readonly AudioDevice[] = [];
 
   constructor(element: ControlledElement, view: ControllerView) {
     this.#element = element;
     this.#view = view;
+    this.notice = new CaptureNotice(element, () => this.room, view.render);
   }
 
   /** Whether a room is joined or being joined. */
@@ -63,11 +71,12 @@ export class RoomController {
   }
 
   get room(): Room | undefined {
-    return this.#room;
+    return this.#shown?.room;
   }
 
   get muted(): boolean {
-    return (this.#room?.publishing.muted ?? this.#muted) && !this.#unmuting;
+    const intended = this.#seat ? !this.#seat.talks : this.#muted;
+    return (this.room?.publishing.muted ?? intended) && !this.#unmuting;
   }
 
   /** Whether the user was muted on joining because of a recording, broadcast or transcription. */
@@ -75,29 +84,16 @@ export class RoomController {
     return this.#mutedForRecording;
   }
 
+  /** The room that a host has moved the user to. */
+  get movedTo(): string | undefined {
+    return this.room?.name === this.#visit?.room ? undefined : this.room?.name;
+  }
+
   /** What keeps the user from speaking, or `lifted` from its end until they unmute. */
   get restriction(): Restriction | "lifted" | undefined {
-    if (!this.#room) return undefined;
+    if (!this.room) return undefined;
     const lifted = this.#wasRestricted && this.muted ? "lifted" : undefined;
-    return restrictionOf(this.#room.self, this.#visit?.client?.ownState.current) ?? lifted;
-  }
-
-  /** The broadcast of the joined room, or else of the element's room. */
-  get broadcast(): BroadcastStatus | undefined {
-    if (this.#room) return this.#room.broadcast;
-    return this.#polled?.id === this.#roomId ? this.#polled.broadcast : undefined;
-  }
-
-  /** Whether the server transcribes the joined room, or else the element's room. */
-  get transcribing(): boolean {
-    if (this.#room)
-      return this.#room.captions.status?.transcribing === true || this.#room.recording?.transcript === true;
-    return this.#polled?.id === this.#roomId && this.#polled.transcribing === true;
-  }
-
-  /** Whether the joined room, or else the element's room, is being recorded. */
-  get recorded(): boolean {
-    return this.#room ? this.#room.recording !== undefined : this.#recordedRoomId === this.#roomId;
+    return restrictionOf(this.room.self, this.#visit?.client?.ownState.current) ?? lifted;
   }
 
   get reconnecting(): boolean {
@@ -110,7 +106,7 @@ export class RoomController {
   }
 
   get microphoneProblem(): MicrophoneProblem | undefined {
-    return this.#microphoneProblem;
+    return this.#microphoneError?.reason;
   }
 
   get microphones(): readonly AudioDevice[] {
@@ -120,29 +116,36 @@ export class RoomController {
   join(): Promise<Room> {
     if (this.#pending !== undefined) this.#apply();
     if (!this.#visit || !this.#entering) this.#entering = this.#enter();
-    return this.#entering;
+    return this.movedTo !== undefined && this.room ? Promise.resolve(this.room) : this.#entering;
   }
 
   async leave(): Promise<void> {
-    const [visit, room] = [this.#visit, this.#room];
+    const [visit, seat, room] = [this.#visit, this.#seat, this.room];
     this.#forget();
-    this.#view.render();
-    await (visit?.borrowed ? room?.leave() : visit?.client?.close());
+    await (visit?.borrowed ? seat?.leave() : visit?.client?.close());
     if (room) this.#view.emit("left", "left");
   }
 
   /** Mutes immediately, or unmutes with the other pending changes. Outside a room, defers to the `muted` attribute. */
   setMuted(muted: boolean): void {
     if (!this.#visit) this.#muted = false;
-    else if (muted) this.#mute();
-    else if (this.muted) {
+    else if (muted) {
+      this.#muted = true;
+      this.#unmuting = false;
+      void this.#attempt(this.#seat?.setMuted(true));
+    } else if (this.muted) {
       this.#unmuting = true;
       this.changed();
     }
   }
 
   selectMicrophone(deviceId: string): void {
-    void this.#acquire((room) => room.acquireMicrophone({ deviceId }).then(() => rememberMicrophone(deviceId)));
+    void this.#attempt(this.room?.acquireMicrophone({ deviceId }).then(() => rememberDevice("microphone", deviceId)));
+  }
+
+  async refreshMicrophones(): Promise<void> {
+    this.#microphones = this.room?.microphone ? await listMicrophones().catch(() => []) : [];
+    this.#view.render();
   }
 
   /** Leaves after the current task, unless the element was only moved within the page. */
@@ -158,34 +161,71 @@ export class RoomController {
     this.#pending ??= setTimeout(() => this.#apply());
   }
 
+  /** Disconnects and saves the session, so that the tab's next page can resume it. */
+  suspend(): void {
+    const [visit, room] = [this.#visit, this.room];
+    if (!visit?.client || visit.borrowed || !room) return;
+    const { subject } = visit.credentials;
+    const saved = {
+      at: Date.now(),
+      name: this.#element.name,
+      movedTo: this.movedTo,
+      claim: room.claim,
+      muted: room.muted,
+      recorded: room.recording !== undefined,
+      encrypted: visit.key !== undefined,
+      encryptionMemory: room.encryptionMemory,
+      captions: room.captions.enabled,
+    };
+    this.#forget();
+    const resume = visit.client.suspend();
+    if (resume !== undefined && subject !== undefined)
+      saveSession(roomIdOf(visit.server, visit.room), { ...saved, resume, subject });
+  }
+
+  get #seat(): Seat<Room> | undefined {
+    return this.#visit?.stay?.seat;
+  }
+
+  get #roomId(): string {
+    return roomIdOf(this.#element.server, this.#element.room);
+  }
+
   /** Brings the session in line with the attributes and properties. */
   #apply(): void {
     clearTimeout(this.#pending);
     this.#pending = undefined;
-    const [visit, token, removed] = [this.#visit, this.#element.token, this.#wasRemoved && !this.#element.isConnected];
+    const [visit, element] = [this.#visit, this.#element];
+    const removed = this.#wasRemoved && !element.isConnected;
     this.#wasRemoved = false;
+    const isOtherRoom = visit?.room !== element.room || visit.server !== element.server;
+    const isUnwanted = removed || !element.room || visit?.borrowed !== element.client;
     if (!visit) this.#resume();
-    else if (removed || !this.#element.room) void this.leave();
-    else if (visit.borrowed !== this.#element.client) void this.leave();
-    else if (visit.credentials.excludes(token)) this.#userChanged();
-    else if (visit.room !== this.#element.room || visit.server !== this.#element.server) this.#move(visit);
+    else if (visit.isMirror && (isUnwanted || isOtherRoom || visit.key !== element.roomKey)) this.#forget();
+    else if (isUnwanted) void this.leave();
+    else if (visit.credentials.excludes(element.token)) this.#userChanged();
+    else if (isOtherRoom) this.#move(visit);
     // An open microphone must not go on in the same room without encryption.
-    else if (visit.key !== this.#element.roomKey)
-      void (this.#element.roomKey === undefined ? this.leave() : this.#move(visit));
+    else if (visit.key !== element.roomKey) void (element.roomKey === undefined ? this.leave() : this.#move(visit));
     else if (visit.checking) return;
-    else if (visit.token !== token) void this.#replaceToken(visit, token);
-    else if (this.#unmuting && this.#room) {
-      this.#unmuting = false;
-      void this.#acquire((room) => room.setMuted(false));
-    }
-    if (this.#room && this.#room.captions.enabled !== this.#element.captions) this.#applyCaptions(this.#room);
-    this.#watchRecording();
+    else if (visit.token !== element.token) void this.#replaceToken(visit, element.token);
+    else if (this.room) this.#applyInRoom(visit);
+    if (this.room && this.room.captions.enabled !== element.captions) this.#applyCaptions(this.room);
+    this.#mirrorHooks();
+    this.notice.poll(!this.#visit);
+  }
+
+  #applyInRoom(visit: Visit): void {
+    updateOptions(visit, this.#element);
+    if (!this.#unmuting) return;
+    this.#unmuting = false;
+    void this.#attempt(this.#seat?.setMuted(false));
   }
 
   #applyCaptions(room: Room): void {
     const wanted = this.#element.captions;
     room.captions.setEnabled(wanted).catch((cause: unknown) => {
-      if (!wanted || room !== this.#room) return;
+      if (!wanted || room !== this.room) return;
       this.#element.captions = false;
       this.#view.emit("failed", toHubbubError(cause));
     });
@@ -201,9 +241,27 @@ export class RoomController {
     if (!saved) return;
     this.enteredName = saved.name;
     if (saved.captions) this.#element.captions = true;
-    if (saved.recorded) this.#recordedRoomId = this.#roomId;
+    this.notice.noteRecording(this.#roomId, saved.recorded);
     this.#entering = this.#enter({ saved, muted: saved.muted });
     this.#entering.catch(() => undefined); // it is shown
+  }
+
+  /** Shows the element's room whenever the hooks of its React provider have joined it. */
+  #mirrorHooks(): void {
+    const voice = this.#element.isConnected ? sharedVoiceOf(this.#element.client) : undefined;
+    const mirror = () => {
+      const { stay, room } = voice ?? {};
+      const isOurs = room && room === stay?.seat.room && room.name === this.#element.room;
+      if (!voice || !isOurs || this.#visit || room.key !== this.#element.roomKey) return;
+      const visit = this.#begin(new Credentials(undefined, () => {}));
+      Object.assign(visit, { isMirror: true, client: visit.borrowed });
+      if (room.captions.enabled) this.#element.captions = true;
+      this.#entering = Promise.resolve(room);
+      this.#followStay(visit, voice, stay);
+    };
+    this.#stopMirroring?.();
+    this.#stopMirroring = voice?.on("changed", mirror);
+    mirror();
   }
 
   #move({ credentials }: Visit): void {
@@ -217,6 +275,7 @@ export class RoomController {
   async #replaceToken(visit: Visit, token: Token): Promise<void> {
     const { credentials } = visit;
     visit.token = token;
+    if (visit.isMirror) return; // the provider renews its session
     visit.checking = true;
     const before = credentials.token;
     const failed = (error: HubbubError) => visit === this.#visit && this.#fail(error);
@@ -236,10 +295,13 @@ export class RoomController {
     void this.leave();
   }
 
-  #mute(): void {
-    this.#muted = true;
-    this.#unmuting = false;
-    void this.#acquire((room) => room.setMuted(true));
+  #begin(credentials: Credentials): Visit {
+    const { server, room, roomKey: key, token, client: borrowed } = this.#element;
+    const visit = { server, room, key, token, credentials, borrowed, over: new AbortController() };
+    this.#visit = visit;
+    this.#problem = this.#microphoneError = undefined;
+    this.notice.poll(false);
+    return visit;
   }
 
   /** `credentials`: of the visit that this one continues in another room. */
@@ -250,39 +312,30 @@ export class RoomController {
   }: { saved?: SavedSession; muted?: boolean; credentials?: Credentials } = {}): Promise<Room> {
     const own: Credentials =
       credentials ?? new Credentials(saved?.subject, () => own === this.#visit?.credentials && this.#userChanged());
-    const visit: Visit = (this.#visit = {
-      server: this.#element.server,
-      room: this.#element.room,
-      key: this.#element.roomKey,
-      token: this.#element.token,
-      credentials: own,
-      borrowed: this.#element.client,
-      over: new AbortController(),
-    });
-    // A resumed session has shown the broadcast and the transcription before the reload.
-    const shown = {
-      recorded: this.recorded,
-      broadcast: !!(saved ?? this.broadcast),
-      transcribed: !!saved || this.transcribing,
-    };
+    const visit = this.#begin(own);
+    const requestedAt = Date.now();
+    const name = saved?.movedTo ?? visit.room;
+    const mutesIn = this.#mutesUnannounced(name, saved !== undefined);
     this.#muted = muted;
-    this.#problem = this.#microphoneProblem = undefined;
-    this.#watchRecording();
     this.#view.render();
     try {
-      if (!(await own.adopt(visit.token, { prefetch: true })) && visit === this.#visit) this.#userChanged();
+      const client = await this.#connect(visit, saved);
       assertCurrent(visit);
-      const guest = this.#guest?.server === visit.server ? this.#guest?.token : undefined;
-      const client = visit.borrowed ?? newClient(visit, this.#element, this.#view, { guest, resume: saved?.resume });
-      visit.client = client;
-      const room = await this.#joinRoom(visit, client, saved);
+      const encryptionWorker = this.#view.workerFactory?.();
+      const encryption = {
+        ...encryptionOptions(name, visit.key, saved),
+        ...(encryptionWorker && { encryptionWorker }),
+      };
+      this.#encrypted.check(this.#roomId, visit.key);
+      const voice = this.#voiceOf(visit, client);
+      const request = { devices: roomDevices(), muted: this.#muted, claim: saved?.claim, requestedAt, mutesIn };
+      const stay = voice.join(name, { ...encryption, ...request });
+      const { seat } = stay;
+      this.#followStay(visit, voice, stay);
+      await seat.settled();
+      if (!seat.room && seat.error) throw seat.error;
       assertCurrent(visit);
-      // No audio has been sent yet: the media connection is still being set up.
-      this.#mutedForRecording = isUnannounced(room, shown) && !room.muted && !this.#muted;
-      if (this.#mutedForRecording) this.#unmuting = false;
-      if ((this.#muted || this.#mutedForRecording) && !room.muted) room.setMuted(true).catch(() => undefined);
-      this.#follow(visit, client, room);
-      return room;
+      return seat.room!;
     } catch (cause) {
       const error = toHubbubError(cause);
       // Else it was left meanwhile.
@@ -291,95 +344,123 @@ export class RoomController {
     }
   }
 
-  async #joinRoom(visit: Visit, client: Client, saved: SavedSession | undefined): Promise<Room> {
-    await client.connect();
+  async #connect(visit: Visit, saved: SavedSession | undefined): Promise<Client> {
+    const isSameUser = await visit.credentials.adopt(visit.token, { prefetch: true });
+    if (!isSameUser && visit === this.#visit) this.#userChanged();
     assertCurrent(visit);
-    const encryptionWorker = this.#view.workerFactory?.();
-    const options = {
-      ...encryptionOptions(visit.room, visit.key, saved),
-      ...(encryptionWorker && { encryptionWorker }),
-      muted: this.#muted,
-      claim: saved?.claim,
-    };
-    this.#encrypted.check(this.#roomId, visit.key);
-    return joinRoom(visit, client, options, (error) => this.#noMicrophone(error));
+    const guest = this.#guest?.server === visit.server ? this.#guest?.token : undefined;
+    visit.client = visit.borrowed ?? newClient(visit, this.#element, this.#view, { guest, resume: saved?.resume });
+    await visit.client.connect();
+    return visit.client;
   }
 
-  #follow(visit: Visit, client: Client, room: Room): void {
-    const { server, room: name } = visit;
+  #voiceOf(visit: Visit, client: Client): VoiceController<Room> {
+    const shared = sharedVoiceOf(client);
+    const voice = shared ?? new VoiceController<Room>(client);
+    if (!shared) onAbort(visit.over.signal, () => voice.close());
+    const stopMoves = client.on("moved", (move) => this.#element.followMoves && voice.follow(move));
+    onAbort(visit.over.signal, stopMoves);
+    return voice;
+  }
+
+  /** Returns whether a room captures audio that the user was not shown now. A resumed session has shown it all. */
+  #mutesUnannounced(name: string, isResumed: boolean): (room: Room) => boolean {
+    const { recorded, broadcast, transcribing } = this.notice;
+    const shown = { recorded, broadcast: isResumed || broadcast !== undefined, transcribed: isResumed || transcribing };
+    return (room) => {
+      this.#mutedForRecording = isUnannounced(room, room.name === name ? shown : NOTHING_SHOWN);
+      if (this.#mutedForRecording) this.#unmuting = false;
+      return this.#mutedForRecording;
+    };
+  }
+
+  #followStay(visit: Visit, voice: VoiceController<Room>, stay: Stay<Room>): void {
+    visit.stay = stay;
+    const update = () => visit === this.#visit && this.#seatChanged(visit, stay);
+    onAbort(visit.over.signal, voice.on("changed", update));
+    update();
+  }
+
+  #seatChanged(visit: Visit, stay: Stay<Room>): void {
+    const { seat } = stay;
+    if (seat.state === "closed") return this.#seatClosed(visit, seat);
+    if (this.room && this.room !== seat.room) {
+      this.#hide();
+      this.#view.emit("left", "left");
+    }
+    if (seat.microphoneError !== this.#reportedError) {
+      this.#reportedError = seat.microphoneError;
+      this.#reportMicrophone(seat.microphoneError);
+    }
+    const hasArrived = visit === this.#visit && seat.state === "seated" && !this.room;
+    if (hasArrived && seat.room) this.#show(visit, stay, seat.room);
+    this.#view.render();
+  }
+
+  #seatClosed(visit: Visit, { departure, error }: Seat<Room>): void {
+    if (error && !departure) return this.#fail(toHubbubError(error));
+    const { reason = "left", why } = departure ?? {};
+    const wasShown = this.room !== undefined;
+    this.#problem = why?.locked ? "locked" : problemOf(why?.encryption ?? why?.cause ?? reason);
+    this.#forget();
+    if (!visit.borrowed) void visit.client?.close();
+    if (wasShown) this.#view.emit("left", reason);
+  }
+
+  #show(visit: Visit, { move, refusal }: Stay<Room>, room: Room): void {
+    const { server, client } = visit;
+    const render = () => this.#view.render();
     const noteKey = (key: string) => this.#view.keyChanged((visit.key = key));
-    this.#room = room;
-    this.#muted = room.muted;
-    const show = () => this.#view.render();
+    const noteRecording = () => this.notice.noteRecording(roomIdOf(server, room.name), room.recording !== undefined);
+    const noteRestriction = () => (this.#wasRestricted ||= restrictionOf(room.self, undefined) !== undefined);
     const noteState = () => {
-      if (client.guest !== undefined && room === this.#room) this.#guest = { server, token: client.guest };
-      show();
+      if (client?.guest !== undefined) this.#guest = { server, token: client.guest };
+      render();
     };
-    const noteRecording = () => {
-      this.#recordedRoomId = room.recording && roomIdOf(server, name);
-      show();
-    };
-    // A listener has no mute button, and a promotion must not open the microphone.
-    const muteListener = () => {
-      this.#wasRestricted ||= restrictionOf(room.self, undefined) !== undefined;
-      if (room.self.role === "listener" && !room.muted) this.#mute();
-    };
-    onAbort(visit.over.signal, client.ownState.on("changed", show));
-    onAbort(visit.over.signal, client.on("state", noteState));
-    room.on("key", noteKey);
-    room.on("recording", noteRecording);
-    room.on("broadcast", () => this.#view.render());
-    room.captions.on("change", show);
-    room.captions.on("entries", show);
-    room.captions.on("caption", (caption) => this.#view.emit("caption", caption));
+    const stops = [
+      ...(client ? [client.ownState.on("changed", render), client.on("state", noteState)] : []),
+      room.on("key", noteKey),
+      room.on("recording", noteRecording),
+      room.on("participants", noteRestriction),
+      room.on("muted", (muted) => {
+        this.#unmuting = this.#mutedForRecording = false;
+        this.#wasRestricted &&= muted || room.self.serverMuted === true;
+      }),
+      room.on("microphone", (track) => {
+        if (track) this.#microphoneError = undefined;
+        void this.refreshMicrophones();
+      }),
+    ];
+    this.#shown = { room, stops };
+    stops.push(...forwardEvents(room, this.#element, this.#view));
     // A resumed participant may still have the choice of the previous page.
     if (room.captions.status) this.#applyCaptions(room);
-    room.on("participants", () => {
-      muteListener();
-      show();
-      this.#view.emit("people", this.#element.people);
-    });
-    const announce = (event: "joined" | "left", name: string) =>
-      room.participants.size <= MAX_ANNOUNCED && this.#view.announce(event, name);
-    room.on("participantJoined", ({ name }) => announce("joined", name));
-    room.on("participantLeft", ({ name }) => announce("left", name));
-    room.on("speaking", (id, speaking) => {
-      const participant = room.participants.get(id);
-      if (!participant) return;
-      show();
-      this.#view.emit("speaking", { participant, speaking });
-    });
-    room.on("muted", (muted) => {
-      this.#muted = muted;
-      this.#unmuting = this.#mutedForRecording = false;
-      this.#wasRestricted &&= muted || room.self.serverMuted === true;
-      show();
-      this.#view.emit("muted", muted);
-    });
-    room.on("microphone", (track, error) => {
-      if (track) this.#microphoneProblem = undefined;
-      if (error) this.#noMicrophone(error);
-      void this.refreshMicrophones();
-    });
-    for (const event of ["media", "playbackBlocked", "publishing"] as const) room.on(event, show);
-    watchWorker(room, (error) => this.#view.emit("failed", error));
-    room.on("left", (reason, why) => {
-      if (room !== this.#room) return; // by `leave`
-      this.#forget();
-      this.#problem = why?.locked ? "locked" : problemOf(why?.encryption ?? why?.cause ?? reason);
-      if (!visit.borrowed) void client.close();
-      show();
-      this.#view.emit("left", reason);
-    });
     void this.refreshMicrophones();
     noteState();
     noteRecording();
-    muteListener();
+    noteRestriction();
     this.changed();
     if (room.key !== undefined && room.key !== visit.key) noteKey(room.key); // changed while joining
     this.#view.emit("joined", room);
+    if (move) this.#view.emit("moved", move);
+    if (refusal) this.#view.emit("failed", toHubbubError(refusal));
     if (this.#mutedForRecording) this.#view.emit("muted", true);
     this.#view.emit("people", this.#element.people);
+  }
+
+  #hide(): void {
+    for (const stop of this.#shown?.stops ?? []) stop();
+    this.#shown = undefined;
+    this.#unmuting = this.#mutedForRecording = this.#wasRestricted = false;
+  }
+
+  #forget(): void {
+    if (!this.#visit) return;
+    if (this.#seat) this.#muted = !this.#seat.talks;
+    this.#visit.over.abort();
+    this.#visit = undefined;
+    this.#hide();
+    this.changed();
   }
 
   #fail(error: HubbubError): void {
@@ -397,74 +478,17 @@ export class RoomController {
     this.#view.render();
   }
 
-  #forget(): void {
-    if (!this.#visit) return;
-    this.#visit.over.abort();
-    this.#visit = this.#room = undefined;
-    this.#unmuting = this.#mutedForRecording = this.#wasRestricted = false;
-    // Only to watch for a recording again.
-    this.changed();
-  }
-
-  /** Outside a room, keeps the recording notice current. */
-  #watchRecording(): void {
-    const target = { server: this.#element.server, room: this.#element.room, token: this.#element.token };
-    const wanted = this.#element.isConnected && !this.#visit && target.room !== "";
-    if (wanted && this.#watch?.update(target)) return;
-    this.#watch?.close();
-    this.#watch = undefined;
-    if (!wanted) return;
-    this.#watch = new RecordingWatch(this.#element, target, (capture) => {
-      this.#polled = { ...capture, id: roomIdOf(target.server, target.room) };
-      this.#recordedRoomId = capture.recorded ? roomIdOf(target.server, target.room) : undefined;
-      this.#view.render();
-    });
-  }
-
-  #noMicrophone(error: MicrophoneError): void {
-    this.#microphoneProblem = error.reason;
+  /** By name, because a page's client may be of another copy of the library. */
+  #reportMicrophone(error: unknown): void {
+    if (!(error instanceof Error) || error.name !== "MicrophoneError") return;
+    this.#microphoneError = error as MicrophoneError;
     this.#view.render();
-    this.#view.emit("failed", error);
+    this.#view.emit("failed", this.#microphoneError);
   }
 
-  /** Runs an action and reports a `MicrophoneError` from it. */
-  async #acquire(action: (room: Room) => Promise<void>): Promise<void> {
-    if (!this.#room) return;
-    try {
-      await action(this.#room);
-    } catch (error) {
-      if (error instanceof MicrophoneError) this.#noMicrophone(error);
-    }
+  /** Awaits an action, and reports a `MicrophoneError` from it. */
+  async #attempt(action: Promise<void> | undefined): Promise<void> {
+    await action?.catch((error: unknown) => this.#reportMicrophone(error));
     this.#view.render();
-  }
-
-  async refreshMicrophones(): Promise<void> {
-    this.#microphones = this.#room?.microphone ? await listMicrophones().catch(() => []) : [];
-    this.#view.render();
-  }
-
-  /** Disconnects and saves the session, so that the tab's next page can resume it. */
-  suspend(): void {
-    const [visit, room] = [this.#visit, this.#room];
-    if (!visit?.client || visit.borrowed || !room) return;
-    const { subject } = visit.credentials;
-    const saved = {
-      at: Date.now(),
-      name: this.#element.name,
-      claim: room.claim,
-      muted: room.muted,
-      recorded: room.recording !== undefined,
-      encrypted: visit.key !== undefined,
-      encryptionMemory: room.encryptionMemory,
-      captions: room.captions.enabled,
-    };
-    this.#forget();
-    const resume = visit.client.suspend();
-    if (resume !== undefined && subject !== undefined)
-      saveSession(roomIdOf(visit.server, visit.room), { ...saved, resume, subject });
-  }
-
-  get #roomId(): string {
-    return roomIdOf(this.#element.server, this.#element.room);
   }
 }

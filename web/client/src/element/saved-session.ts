@@ -10,6 +10,8 @@ export interface SavedSession {
   readonly resume: string;
   readonly claim?: number | undefined;
   readonly name: string;
+  /** The room that a host had moved the user to. */
+  readonly movedTo?: string | undefined;
   readonly muted: boolean;
   /** `Credentials.subject`: only the same user resumes. */
   readonly subject: string;

@@ -1,15 +1,15 @@
 import { Client } from "../client.js";
 import { HubbubError } from "../core/errors.js";
-import { MicrophoneError } from "../media/microphone.js";
-import type { JoinOptions } from "../media/room-options.js";
+import type { ClientOptions } from "../core/options.js";
 import type { Room } from "../room.js";
-import { chosenMicrophone } from "./chosen-microphone.js";
+import { VoiceController, type Stay } from "../voice/controller.js";
 import type { ControlledElement, ControllerView } from "./controller-types.js";
 import type { Credentials, Token } from "./credentials.js";
 
-/** One session in one room, from the start of joining until leaving. */
+/** One session, from the start of joining until leaving. */
 export interface Visit {
   readonly server: string | undefined;
+  /** The element's room. A host may have moved the user to another. */
   readonly room: string;
   key: string | undefined;
   readonly credentials: Credentials;
@@ -19,52 +19,58 @@ export interface Visit {
   checking?: boolean;
   /** The page's client, which outlives the visit. */
   readonly borrowed: Client | undefined;
+  /** The page has joined the room with a hook, and the element only shows it. */
+  isMirror?: boolean;
   client?: Client;
+  /** Those of the element's own client. */
+  options?: ClientOptions;
+  stay?: Stay<Room>;
   /** Aborted when the visit ends. */
   readonly over: AbortController;
 }
 
+function attributeOptions({ exclusive, followMoves, unattended }: ControlledElement) {
+  return { exclusive, moves: followMoves, muteAfterAbsence: !unattended };
+}
+
 /** Creates the element's own client, whose whispers and calls go to the page. */
 export function newClient(
-  { server, credentials: { token } }: Visit,
-  { name, exclusive }: ControlledElement,
+  visit: Visit,
+  element: ControlledElement,
   view: ControllerView,
   { guest, resume }: { guest: string | undefined; resume: string | undefined },
 ): Client {
-  const client = new Client({
+  const { server, credentials } = visit;
+  visit.options = {
     ...(server !== undefined && { url: server }),
-    ...(name && { name }),
-    ...(token !== undefined && { token }),
+    ...(element.name && { name: element.name }),
+    ...(credentials.token !== undefined && { token: credentials.token }),
     ...(guest !== undefined && { guest }),
     ...(resume !== undefined && { resume }),
-    exclusive,
-    muteAfterAbsence: true,
+    ...attributeOptions(element),
     client: { name: "hubbub-room", version: "1" },
-  });
+  };
+  const client = new Client(visit.options);
   client.on("whisper", (whisper) => view.whispered(whisper));
   client.on("call", (call) => view.emit("call", call));
   return client;
 }
 
-export function assertCurrent({ over }: Pick<Visit, "over">): void {
-  if (over.signal.aborted) throw new HubbubError(0, "closed", "the room was left while joining");
+/** Applies changed attributes to the element's own client. */
+export function updateOptions({ client, options }: Visit, element: ControlledElement): void {
+  const wanted = attributeOptions(element);
+  const hasChanged = Object.entries(wanted).some(([name, value]) => options && Reflect.get(options, name) !== value);
+  if (!options || !hasChanged) return;
+  Object.assign(options, wanted);
+  client?.optionsChanged();
 }
 
-/** Joins with a microphone if the user may speak. If there is none, calls `noMicrophone` and joins without. */
-export async function joinRoom(
-  visit: Pick<Visit, "room" | "over">,
-  client: Client,
-  { muted, ...given }: JoinOptions & { muted: boolean },
-  noMicrophone: (error: MicrophoneError) => void,
-): Promise<Room> {
-  const options = { ...given, signal: visit.over.signal };
-  if (client.grants?.role === "listener") return client.join(visit.room, options);
-  try {
-    return await client.join(visit.room, { microphoneId: chosenMicrophone(), ...options, microphone: true, muted });
-  } catch (error) {
-    if (!(error instanceof MicrophoneError)) throw error;
-    assertCurrent(visit);
-    noMicrophone(error);
-    return client.join(visit.room, options);
-  }
+/** The controller that a React provider's client shares with its hooks. Another copy of the library may have another. */
+export function sharedVoiceOf(client: Client | undefined): VoiceController<Room> | undefined {
+  const voice = client && "voice" in client ? client.voice : undefined;
+  return voice instanceof VoiceController ? (voice as VoiceController<Room>) : undefined;
+}
+
+export function assertCurrent({ over }: Visit): void {
+  if (over.signal.aborted) throw new HubbubError(0, "closed", "the room was left while joining");
 }

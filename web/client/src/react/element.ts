@@ -16,6 +16,8 @@ const PROPERTIES = [
   "muted",
   "captions",
   "exclusive",
+  "followMoves",
+  "unattended",
 ] as const;
 type Property = (typeof PROPERTIES)[number];
 

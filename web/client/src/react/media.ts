@@ -1,57 +1,66 @@
 import { useCallback, useEffect } from "react";
 import type { VideoStatus } from "../media/room-options.js";
 import type { Room } from "../room.js";
-import { useStore } from "./provider.js";
+import { startsMuted } from "../voice/kept-mute.js";
+import { assertUnrestricted, restrictionOf } from "../voice/restriction.js";
+import { useStore, useVoice } from "./provider.js";
 import { joined, useRoomValue } from "./room.js";
-import { useAction, useValue } from "./state.js";
+import { useAction } from "./state.js";
+import type { Store } from "./store.js";
 
 /** The returned functions resolve to whether they succeeded, and otherwise set `error`. `set` must be stable. */
-function useSwitch(enabled: boolean, set: (on: boolean) => unknown) {
-  const rights = useRoomValue(["participants"], ({ self }) => `${self.role} ${self.serverMuted}`);
-  const [error, run] = useAction(useStore().currentRoom, rights);
-  const setEnabled = useCallback((on: boolean) => run(() => set(on)), [set, run]);
+function useSwitch(
+  source: "microphone" | "video",
+  enabled: boolean,
+  set: (store: Store, on: boolean) => Promise<void>,
+) {
+  const store = useStore();
+  /** What keeps the user from turning it on. */
+  const restriction = useRoomValue(["participants"], ({ self }) => restrictionOf(self, source));
+  const [error, run] = useAction(store.currentRoom, restriction);
+  const setEnabled = useCallback((on: boolean) => run(() => set(store, on)), [store, set, run]);
   const toggle = useCallback(() => setEnabled(!enabled), [setEnabled, enabled]);
-  return { enabled, setEnabled, toggle, error };
+  return { enabled, setEnabled, toggle, restriction, error };
 }
 
-/** `isOn` and `set` must depend only on their arguments. */
-function useDevice(isOn: (room: Room) => boolean, set: (room: Room, on: boolean) => Promise<void>) {
-  const { currentRoom } = useStore();
-  const setHere = useCallback((on: boolean) => set(joined(currentRoom.get()), on), [currentRoom]);
-  return useSwitch(useRoomValue(["publishing"], isOn) ?? false, setHere);
+function setMicrophone({ voice }: Store, on: boolean): Promise<void> {
+  return voice.setMuted(!on);
+}
+
+async function setCamera({ voice }: Store, on: boolean): Promise<void> {
+  const room = joined(voice.room);
+  await (on ? voice.seat?.openCamera() : room.setCamera(null));
+}
+
+async function setScreenShare({ voice }: Store, on: boolean): Promise<void> {
+  const room = joined(voice.room);
+  if (on) assertUnrestricted(room.self, "video");
+  await (on ? room.shareScreen() : room.stopScreen());
 }
 
 /**
  * `enabled` means unmuted. It also turns false when a host mutes the user, or the device is lost. Outside a room, it is
- * the choice for the next room or call.
+ * the state in which the next room starts.
  */
 export function useMicrophone() {
-  const store = useStore();
-  const chosen = useValue(store.muted);
-  const muted = useRoomValue(["publishing"], (room) => room.muted) ?? chosen;
-  const set = useCallback(
-    (on: boolean) => {
-      const room = store.currentRoom.get();
-      if (!on || !room) store.muted.set(!on);
-      return room?.setMuted(!on);
-    },
-    [store],
-  );
-  return useSwitch(!muted, set);
+  const intended = useVoice(({ voice, memory }) => voice.seat?.talks ?? !startsMuted(memory.kept, "room"), true);
+  const enabled = useRoomValue(["publishing"], (room) => !room.muted) ?? intended;
+  return useSwitch("microphone", enabled, setMicrophone);
 }
 
 export function useCamera() {
-  return useDevice(
-    (room) => room.camera !== null,
-    (room, on) => (on ? room.acquireCamera() : room.setCamera(null)),
-  );
+  return useSwitch("video", useRoomValue(["publishing"], (room) => room.camera !== null) ?? false, setCamera);
 }
 
 export function useScreenShare() {
-  return useDevice(
-    (room) => room.screen !== null,
-    (room, on) => (on ? room.shareScreen() : room.stopScreen()),
-  );
+  return useSwitch("video", useRoomValue(["publishing"], (room) => room.screen !== null) ?? false, setScreenShare);
+}
+
+/** Plays a track in a `<video>`, or nothing. */
+export function showTrack(video: HTMLVideoElement, track: MediaStreamTrack | null | undefined): void {
+  Object.assign(video, { muted: true, autoplay: true, playsInline: true });
+  const shown = (video.srcObject as MediaStream | null)?.getTracks()[0];
+  if (shown !== track) video.srcObject = track ? new MediaStream([track]) : null;
 }
 
 /**
@@ -71,10 +80,8 @@ export function useVideo(participantId: string, source: "camera" | "screen" = "c
   const ref = useCallback(
     (video: HTMLVideoElement | null) => {
       if (!video) return;
-      Object.assign(video, { muted: true, autoplay: true, playsInline: true });
       video.style.visibility = status === "receiving" ? "" : "hidden";
-      const shown = (video.srcObject as MediaStream | null)?.getTracks()[0];
-      if (shown !== track) video.srcObject = track ? new MediaStream([track]) : null;
+      showTrack(video, track);
     },
     [track, status],
   );

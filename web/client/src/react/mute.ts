@@ -1,22 +1,29 @@
-import { State } from "./state.js";
+import type { KeptMute, MuteMemory } from "../voice/kept-mute.js";
 
 const KEY = "hubbub-react muted";
+const STORED: Record<KeptMute, string> = { unset: "", unmuted: "no", muted: "yes", silenced: "silenced" };
 
-/** Whether the next room or call starts muted. It lasts as long as the tab, also across a reload. */
-export class Mute extends State<boolean> {
+/** Keeps the mute as long as the tab, also across a reload. */
+export class TabMute implements MuteMemory {
+  #kept: KeptMute = "unset";
+
   constructor() {
-    super(false); // as rendered by a server
     try {
-      super.set(sessionStorage.getItem(KEY) === "yes");
+      const stored = sessionStorage.getItem(KEY);
+      this.#kept = (Object.keys(STORED) as KeptMute[]).find((kept) => STORED[kept] === stored) ?? "unset";
     } catch {
       // There is no storage, or it is blocked.
     }
   }
 
-  override set(muted: boolean): void {
-    super.set(muted);
+  get kept(): KeptMute {
+    return this.#kept;
+  }
+
+  set kept(kept: KeptMute) {
+    this.#kept = kept;
     try {
-      sessionStorage.setItem(KEY, muted ? "yes" : "no");
+      sessionStorage.setItem(KEY, STORED[kept]);
     } catch {
       // It then lasts as long as the provider.
     }

@@ -1,11 +1,19 @@
-import { createContext, createElement, useContext, useEffect, useMemo, useState } from "react";
+import {
+  createContext,
+  createElement,
+  useContext,
+  useEffect,
+  useCallback,
+  useMemo,
+  useState,
+  useSyncExternalStore,
+} from "react";
 import type { ReactElement, ReactNode } from "react";
 import type { Client } from "../client.js";
 import { tokenFrom } from "../connection/token-url.js";
 import type { ClientOptions } from "../core/options.js";
 import { subjectOf, type Token } from "../element/credentials.js";
-import type { ReceivedWhisper } from "../messaging/whispers.js";
-import { Mute } from "./mute.js";
+import { TabMute } from "./mute.js";
 import { useValue } from "./state.js";
 import { Store, type ConnectionStatus } from "./store.js";
 
@@ -18,6 +26,8 @@ export interface HubbubProviderProps {
   token?: Token;
   /** A guest's display name. */
   name?: string | undefined;
+  /** Lets hosts move the user to another room. `useRoom` then refers to that one. */
+  followMoves?: boolean | undefined;
   /** Read when the client is created. `exclusive` and `muteAfterAbsence` are on by default. */
   options?: Omit<ClientOptions, "url" | "token" | "name">;
   children?: ReactNode;
@@ -26,19 +36,21 @@ export interface HubbubProviderProps {
 export const Context = createContext<{ store: Store; url: string; token: Token } | undefined>(undefined);
 
 /**
- * Keeps a client connected while it is mounted. Another `url`, `tokenUrl` or `name`, or another user's token, replaces
- * the client, which leaves its room and forgets its whispers.
+ * Keeps a client connected while it is mounted. Another `url`, `tokenUrl`, `name` or `followMoves`, or another user's
+ * token, replaces the client, which leaves its room and forgets its whispers.
  */
-export function HubbubProvider({ url, tokenUrl, name, options, children, ...rest }: HubbubProviderProps): ReactElement {
-  const given = rest.token || undefined;
+export function HubbubProvider(props: HubbubProviderProps): ReactElement {
+  const { url, tokenUrl, name, followMoves = false, options, children } = props;
+  const given = props.token || undefined;
   const token = useMemo(() => given ?? (tokenUrl ? tokenFrom(tokenUrl) : undefined), [given, tokenUrl]);
   const subject = typeof token === "function" ? tokenUrl : subjectOf(token);
   const [userChanges, setUserChanges] = useState(0);
-  const [muted] = useState(() => new Mute());
+  const [mute] = useState(() => new TabMute());
   const store = useMemo(() => {
     const defaults = { exclusive: true, muteAfterAbsence: true };
-    return new Store({ ...defaults, ...options, url, ...(name && { name }), ...(token && { token }) }, muted);
-  }, [url, name, subject, userChanges]);
+    const identity = { ...(name && { name }), ...(token && { token }) };
+    return new Store({ ...defaults, ...options, url, ...identity }, mute, followMoves);
+  }, [url, name, followMoves, subject, userChanges]);
   useEffect(() => store.updateToken(token), [store, token]);
   useEffect(() => store.on("ended", ({ cause }) => cause === "user_changed" && setUserChanges((n) => n + 1)), [store]);
   const value = useMemo(() => ({ store, url, token }), [store, url, token]);
@@ -61,6 +73,17 @@ export function useStore(): Store {
   return context.store;
 }
 
+/** Reads from the store after each change of its voice controller. `read` must return the same value until that changes. */
+export function useVoice<T>(read: (store: Store) => T, initial: T): T {
+  const store = useStore();
+  const subscribe = useCallback((changed: () => void) => store.voice.on("changed", changed), [store]);
+  return useSyncExternalStore(
+    subscribe,
+    () => read(store),
+    () => initial,
+  );
+}
+
 /** The provider's client, for everything that has no hook. It refuses to connect or join once the provider is gone. */
 export function useClient(): Client {
   return useStore();
@@ -69,14 +92,4 @@ export function useClient(): Client {
 /** The state of the connection, and the local user. A failed connection is retried unless the server refused it. */
 export function useConnection(): ConnectionStatus {
   return useValue(useStore().connection);
-}
-
-/**
- * The last 1,000 text whispers that the user has received, oldest first. Whispers are acknowledged only while a
- * component with this hook is mounted, so use it where you show them.
- */
-export function useWhispers(): readonly ReceivedWhisper[] {
-  const store = useStore();
-  useEffect(() => store.receiveWhispers(), [store]);
-  return useValue(store.whisperLog);
 }

@@ -3,24 +3,45 @@ import { HubbubError } from "../core/errors.js";
 import type { Participant } from "../core/protocol.js";
 import type { RoomEvents } from "../media/room-options.js";
 import type { Room } from "../room.js";
-import { useStore } from "./provider.js";
-import type { SeatOptions } from "./seat.js";
+import type { Seat } from "../voice/seat.js";
+import type { Failure, SeatOptions } from "../voice/types.js";
+import { useStore, useVoice } from "./provider.js";
 import { useAction, useValue } from "./state.js";
 
 const NONE: readonly never[] = [];
 
+/** Why a seat has closed, or why it lacks a device. */
+export function failureOf(seat: Seat<Room> | undefined): Failure | undefined {
+  if (!seat || seat.state === "closed") return seat?.error;
+  return seat.error ?? seat.microphoneError ?? seat.cameraError;
+}
+
 /** Joins and leaves a room. The user leaves it when no mounted component has this hook with its `name`. */
 export function useRoom(name: string, options: SeatOptions = {}) {
-  const seat = useStore().seatIn(name);
-  const latest = useMemo(() => ({ options }), [seat]);
+  const store = useStore();
+  const handle = store.handleOf(name);
+  const latest = useMemo(() => ({ options }), [handle]);
   useInsertionEffect(() => void (latest.options = options)); // before any effect that joins
   useEffect(() => {
-    seat.isClosed = false;
-    return seat.holders.hold();
-  }, [seat]);
+    handle.isClosed = false;
+    return handle.holders.hold();
+  }, [handle]);
   // An effect that joins runs again for a new key.
-  const join = useCallback(() => seat.join(latest.options), [seat, latest, options.key]);
-  return { ...useValue(seat), join, leave: seat.leave };
+  const join = useCallback(() => handle.join(() => store.requestFor(latest.options)), [handle, latest, options.key]);
+  const state = useVoice(() => handle.stay?.seat.state, undefined);
+  const room = useVoice(() => handle.stay?.seat.room, undefined);
+  const moved = useVoice(() => handle.stay?.move, undefined);
+  return {
+    /** Set while the user is in this room, or in the one that a host has moved them to. */
+    room: state === "seated" ? room : undefined,
+    joining: state === "joining" || state === "opening",
+    /** The host's move that has brought the user to `room`. */
+    moved: state === "closed" ? undefined : moved,
+    /** Why the join or a move failed, why the user was taken out of the room, or why a device is missing. */
+    error: useVoice(() => failureOf(handle.stay?.seat) ?? handle.stay?.refusal, undefined),
+    join,
+    leave: handle.leave,
+  };
 }
 
 /** The room or call that the user is in. The hooks for participants, devices and chat refer to it. */

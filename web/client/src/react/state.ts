@@ -1,8 +1,6 @@
 import { useCallback, useEffect, useState, useSyncExternalStore } from "react";
 import { Emitter } from "../core/emitter.js";
-
-/** A `HubbubError`, or a device's error such as `MicrophoneError`. */
-export type Failure = Error & { readonly reason: string };
+import type { Failure } from "../voice/types.js";
 
 /** A value that components subscribe to. */
 export class State<T> extends Emitter<{ changed: () => void }> {

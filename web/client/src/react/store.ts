@@ -3,13 +3,18 @@ import { notConnected } from "../connection/session-errors.js";
 import { toHubbubError, type HubbubError } from "../core/errors.js";
 import type { ClientOptions, ConnectionState } from "../core/options.js";
 import type { User } from "../core/protocol.js";
-import { CALL_PREFIX } from "../encryption/room-encryption.js";
 import type { JoinOptions } from "../media/room-options.js";
 import type { ReceivedWhisper } from "../messaging/whispers.js";
 import type { Room } from "../room.js";
-import { OwnCall } from "./own-call.js";
-import { Seat } from "./seat.js";
-import { State } from "./state.js";
+import { placeOf, VoiceController } from "../voice/controller.js";
+import { startsMuted, type MuteMemory } from "../voice/kept-mute.js";
+import { roomDevices } from "../voice/room-devices.js";
+import type { SeatRequest } from "../voice/seat.js";
+import type { SeatOptions } from "../voice/types.js";
+import { DeviceChoice } from "./device-choice.js";
+import { RoomHandle } from "./room-handle.js";
+import { Holders, State } from "./state.js";
+import { WhisperControl } from "./whisper-control.js";
 
 /** Milliseconds before another `connect`, and up to as many again of jitter. */
 const [RETRY, RETRY_AFTER_END] = [5_000, 500];
@@ -18,7 +23,7 @@ const MAX_WHISPERS = 1_000;
 export interface ConnectionStatus {
   readonly state: ConnectionState;
   readonly user?: User | undefined;
-  /** Why the client is not connected. */
+  /** Why the client is not connected, or why it could not switch to a new token. `user` is then the previous token's. */
   readonly error?: HubbubError | undefined;
 }
 
@@ -27,22 +32,38 @@ export class Store extends Client {
   readonly connection = new State<ConnectionStatus>({ state: "idle" });
   readonly currentRoom = new State<Room | undefined>(undefined);
   readonly whisperLog = new State<readonly ReceivedWhisper[]>([]);
-  readonly ownCall = new OwnCall(this);
-  readonly #seats = new Map<string, Seat>();
+  readonly deviceChoice = new DeviceChoice();
+  readonly voice: VoiceController<Room>;
+  readonly voiceWhispers: WhisperControl;
+  /** The components with `useCalls`. */
+  readonly callHolders = new Holders(() => this.#hangUp());
+  readonly #handles = new Map<string, RoomHandle>();
   #token: ClientOptions["token"];
+  /** The client has a room's token instead of the provider's. */
+  #hasRoomToken = false;
+  #tokenError: HubbubError | undefined;
   #started = false;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #roomWithVideo: Room | undefined;
-  readonly #hangUp = (): void => void this.ownCall.end();
+  readonly #hangUp = (): void => void this.voice.call?.hangUp();
 
-  /** `muted` outlasts a room and this client, so that no later room or call opens the microphone. */
+  /** `memory` outlasts this client, so that no later room or call opens the microphone. */
   constructor(
     options: ClientOptions,
-    readonly muted: State<boolean>,
+    readonly memory: MuteMemory,
+    followsMoves = false,
   ) {
-    super(options);
+    super(followsMoves ? { ...options, moves: true } : options);
     this.#token = options.token;
-    this.on("state", (state, { error }) => this.connection.set({ state, user: this.user, error }));
+    this.voice = new VoiceController<Room>(this, { memory, join: (name, options) => this.#joinForSeat(name, options) });
+    this.voiceWhispers = new WhisperControl(this, this.voice);
+    this.voice.on("changed", () => this.#voiceChanged());
+    if (followsMoves) this.on("moved", (move) => this.voice.follow(move));
+    this.on("state", (state, { error }) => this.#stateChanged(state, error));
+    this.on("renewal", (error) => {
+      this.#tokenError = error;
+      this.connection.set({ ...this.connection.get(), error });
+    });
     // Removal from a room ends the session, but the user should still get calls and whispers.
     this.on("ended", () => this.#connectLater(RETRY_AFTER_END));
   }
@@ -58,8 +79,10 @@ export class Store extends Client {
     this.#started = false;
     window.removeEventListener("pagehide", this.#hangUp, { capture: true });
     clearTimeout(this.#timer);
-    if (!this.ownCall.end()) return void this.close();
+    const { call } = this.voice;
+    if (!call || call.state === "over") return void this.close();
     // Media stops now. The connection lasts until the hangup has been sent.
+    void call.hangUp();
     void this.room?.leave();
     setTimeout(() => this.#started || void this.close());
   }
@@ -74,25 +97,26 @@ export class Store extends Client {
     return this.#started ? super.connect(options) : Promise.reject(notConnected());
   }
 
-  override async join(name: string, options?: JoinOptions): Promise<Room> {
+  /** The application's own join, which belongs to no component. */
+  override async join(name: string, options: JoinOptions = {}): Promise<Room> {
     if (!this.#started) throw notConnected();
-    if (options?.muted) this.muted.set(true);
-    const room = await super.join(name, { ...options, ...(this.muted.get() && { muted: true }) });
-    if (room !== this.room || room === this.currentRoom.get()) return room;
-    if (this.muted.get() && !room.muted) room.setMuted(true).catch(() => undefined); // muted during the join
-    stopRefusedMedia(room);
-    room.on("muted", (muted) => room.hasLeft || this.muted.set(muted));
-    room.on("left", () => this.currentRoom.set(undefined));
-    room.on("participants", () => stopRefusedMedia(room));
-    this.currentRoom.set(room);
+    const request = this.requestFor(options);
+    const isMuted = startsMuted(this.memory.kept, placeOf(name));
+    const room = await super.join(name, { ...options, ...(isMuted && { muted: true }) });
+    if (room === this.room) this.voice.adopt(room, { devices: request.devices });
     return room;
   }
 
-  /** The seat that all components share for a room. */
-  seatIn(name: string): Seat {
-    const seat = this.#seats.get(name) ?? new Seat(this, name);
-    this.#seats.set(name, seat);
-    return seat;
+  /** Call it when the join begins. A muted join counts as the user's mute. */
+  requestFor(options: SeatOptions): SeatRequest<Room> {
+    if (options.muted) this.memory.kept = "muted";
+    return { ...options, devices: roomDevices((kind) => this.deviceChoice.of(kind)) };
+  }
+
+  handleOf(name: string): RoomHandle {
+    const handle = this.#handles.get(name) ?? new RoomHandle(this.voice, name);
+    this.#handles.set(name, handle);
+    return handle;
   }
 
   /** Negotiates the current room's video once, however many components show it. */
@@ -100,7 +124,7 @@ export class Store extends Client {
     const { room } = this;
     if (!room || room === this.#roomWithVideo) return;
     this.#roomWithVideo = room;
-    room.showVideo(room.name.startsWith(CALL_PREFIX) ? 2 : Infinity).catch(() => (this.#roomWithVideo = undefined));
+    room.showVideo(placeOf(room.name) === "call" ? 2 : Infinity).catch(() => (this.#roomWithVideo = undefined));
   }
 
   /** Keeps whispers, and so acknowledges them, until the returned function is called. */
@@ -109,6 +133,34 @@ export class Store extends Client {
       const log = this.whisperLog.get();
       if (log.at(-1) !== whisper) this.whisperLog.set([...log, whisper].slice(-MAX_WHISPERS));
     });
+  }
+
+  #joinForSeat(name: string, options: JoinOptions): Promise<Room> {
+    if (!this.#started) return Promise.reject(notConnected());
+    const token = options.token ?? (this.#hasRoomToken ? this.#token : undefined);
+    this.#hasRoomToken = options.token !== undefined;
+    return super.join(name, { ...options, ...(token !== undefined && { token }) });
+  }
+
+  #voiceChanged(): void {
+    const { seat, room } = this.voice;
+    if (!seat && this.#hasRoomToken && this.#token !== undefined) {
+      this.#hasRoomToken = false;
+      this.setToken(this.#token);
+    }
+    if (room === this.currentRoom.get()) return;
+    const speaker = this.deviceChoice.of("speaker");
+    if (room && speaker !== "") {
+      this.asides.setSpeaker(speaker);
+      room.setSpeaker(speaker).catch(() => undefined); // it is unplugged, and the default one plays
+    }
+    this.currentRoom.set(room);
+  }
+
+  #stateChanged(state: ConnectionState, error: HubbubError | undefined): void {
+    // A session can be resumed without the token that has failed.
+    if (state === "connected" && this.#tokenError && this.#token !== undefined) this.setToken(this.#token);
+    this.connection.set({ state, user: this.user, error: error ?? this.#tokenError });
   }
 
   #connect(): void {
@@ -123,11 +175,4 @@ export class Store extends Client {
     clearTimeout(this.#timer);
     if (this.#started) this.#timer = setTimeout(() => this.#connect(), delay * (1 + Math.random()));
   }
-}
-
-/** A listener's promotion or the end of a timeout must not turn on the microphone, camera or screen. */
-function stopRefusedMedia(room: Room): void {
-  if ((room.self.role !== "listener" && !room.self.timedOut) || room.hasLeft) return;
-  const { muted, camera, screen } = room;
-  void Promise.allSettled([muted || room.setMuted(true), camera && room.setCamera(null), screen && room.stopScreen()]);
 }
