@@ -3,11 +3,10 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { Calls } from "../src/state/room/calls.svelte";
 import { Navigation } from "../src/state/room/navigation.svelte";
 import type { Page } from "../src/state/app/page.svelte";
-import { Session } from "../src/state/room/session.svelte";
 import { suspendedCall } from "../src/state/app/suspended";
 import { guardPage, openSettings, pages, requestClosePage } from "../src/state/app/global-dialogs.svelte";
 import { TabMemory } from "../src/state/app/tab-memory";
-import { asRoom, Client, connectionTo, fakePage, Room, track } from "./fakes";
+import { Client, connectionTo, fakePage, Room, sessionIn, track } from "./fakes";
 
 const ann = { id: "u-me", name: "me" };
 const bob = { id: "u-bob", name: "Bob" };
@@ -100,16 +99,16 @@ test.each([
 });
 
 test("accepting a call leaves the room and offers to return", async () => {
-  const session = new Session(page, connectionTo(client), asRoom(new Room()), { inCall: false, ended: () => {} });
+  const session = sessionIn(page, new Room(), connectionTo(client));
   navigation.go({ kind: "room", session });
   client.answer.mockResolvedValue({ ...incoming, state: "accepted" });
   client.emit("call", incoming);
   await calls.accept(incoming);
-  expect(client.join).toHaveBeenCalledWith("call:c1", {
+  expect(client.join.mock.lastCall?.[0]).toBe("call:c1");
+  expect(client.join.mock.lastCall?.[1]).toMatchObject({
     muted: false,
     slots: 2,
     video: 2,
-    microphone: track,
     encryption: "ask",
     encryptionMemory: { offered: false, encrypted: false, consented: false },
     refuseUnencrypted: false,
@@ -124,7 +123,7 @@ test("accepting a call leaves the room and offers to return", async () => {
 });
 
 test("a call keeps the room's deafen for the way back, and a reload does not leave push-to-talk open", async () => {
-  const enter = () => new Session(page, connectionTo(client), asRoom(new Room()), { inCall: false, ended: () => {} });
+  const enter = () => sessionIn(page, new Room(), connectionTo(client));
   navigation.go({ kind: "room", session: enter() });
   navigation.session!.voice.toggleDeafened();
   client.answer.mockResolvedValue({ ...incoming, state: "accepted" });
@@ -140,7 +139,7 @@ test("a call keeps the room's deafen for the way back, and a reload does not lea
 });
 
 test("a reload during a call keeps the key of the room to return to, and no other", async () => {
-  const session = new Session(page, connectionTo(client), asRoom(new Room()), { inCall: false, ended: () => {} });
+  const session = sessionIn(page, new Room(), connectionTo(client));
   navigation.go({ kind: "room", session });
   const { room } = navigation;
   for (const name of [room, "other"]) page.keys.set(name, `key of ${name}`);
@@ -302,7 +301,7 @@ test.each<[string, () => Promise<unknown>]>([
 ])("the way back to the room survives another call that is %s", async (_, anotherCall) => {
   navigation.go({
     kind: "room",
-    session: new Session(page, connectionTo(client), asRoom(new Room()), { inCall: false, ended: () => {} }),
+    session: sessionIn(page, new Room(), connectionTo(client)),
   });
   await takeCallAndHangUp();
   await anotherCall();

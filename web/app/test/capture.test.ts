@@ -46,6 +46,16 @@ test("switching devices stops the previous track", async () => {
   expect([capture.track, first.stop.mock.calls.length, second.stop.mock.calls.length]).toEqual([second, 1, 0]);
 });
 
+test("whoever sends a track gets the one that replaces it, whoever has opened that", async () => {
+  const [first, second] = [new Track(), new Track()];
+  const replaced = vi.fn();
+  capture.answers = [async () => first, async () => second];
+  capture.onreplaced = replaced;
+  await capture.open();
+  await capture.open();
+  expect(replaced.mock.calls).toEqual([[second]]);
+});
+
 test("concurrent requests prompt once", async () => {
   const track = new Track();
   capture.answers = [async () => track];

@@ -1,7 +1,8 @@
-import { Client, type Conversation, type Post } from "@hubbub/client";
+import type { Conversation, Post } from "@hubbub/client";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { fakeBrowser } from "../../client/test/fakes/browser";
 import { FakeServer, settle } from "../../client/test/fakes/server";
+import { AppClient } from "../src/state/app/client-chunk";
 import { BlockFilter } from "../src/state/app/block-filter.svelte";
 import { Drafts } from "../src/state/app/drafts";
 import { Chat } from "../src/state/room/chat.svelte";
@@ -13,7 +14,7 @@ const cy = { id: "u-cy", name: "Cy" };
 let server: FakeServer;
 let kept: Post[];
 let conversation: Conversation;
-let client: Client;
+let client: AppClient;
 let chat: Chat;
 let slowMode: SlowModeRule;
 
@@ -69,7 +70,7 @@ beforeEach(async () => {
     return { result: {} };
   };
   keep("one");
-  client = new Client({ url: "https://voice.example", name: "Ann", conversations: true });
+  client = new AppClient({ url: "https://voice.example", name: "Ann", conversations: true });
   await client.connect();
   await settle();
   slowMode = { interval: 0, exempt: false };

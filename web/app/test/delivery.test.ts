@@ -1,7 +1,8 @@
-import { Client, type Conversation, type Post } from "@hubbub/client";
+import type { Conversation, Post } from "@hubbub/client";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { fakeBrowser } from "../../client/test/fakes/browser";
 import { FakeServer, settle } from "../../client/test/fakes/server";
+import { AppClient } from "../src/state/app/client-chunk";
 import { Trays } from "../src/files/uploads/trays";
 import { Language } from "../src/i18n/language.svelte";
 import { BlockFilter } from "../src/state/app/block-filter.svelte";
@@ -29,7 +30,7 @@ const page = { language: new Language(() => "en"), toasts: { show: toast } as un
 const later = () => vi.advanceTimersByTimeAsync(3000);
 let server: FakeServer;
 let room: Conversation;
-let client: Client;
+let client: AppClient;
 let chat: Chat;
 let sent: Record<string, unknown>;
 
@@ -52,7 +53,7 @@ beforeEach(async () => {
     const unreached = [{ id: "*", name: "everyone", reason: "forbidden" }];
     return { result: { seq: 3, change: 3, time: 3, ...(params["text"] === "@everyone" && { unreached }) } };
   };
-  client = new Client({ url: "https://voice.example", name: "Ann", conversations: true });
+  client = new AppClient({ url: "https://voice.example", name: "Ann", conversations: true });
   await client.connect();
   await settle();
   chat = new Chat(client, {

@@ -2,8 +2,8 @@ import type { MicrophoneError } from "@hubbub/client";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { Page } from "../src/state/app/page.svelte";
 import { DeviceFollower } from "../src/state/room/device-follower.svelte";
-import { Session } from "../src/state/room/session.svelte";
-import { asRoom, Client, connectionTo, Room } from "./fakes";
+import type { Session } from "../src/state/room/session.svelte";
+import { Client, connectionTo, Room, sessionIn } from "./fakes";
 
 const cues = vi.hoisted((): string[] => []);
 vi.mock("../src/audio/cues", () => ({ playCue: (cue: string) => cues.push(cue) }));
@@ -88,7 +88,7 @@ beforeEach(async () => {
   [page, client, room] = [new Page(null), new Client(), new WatchingRoom()];
   page.preferences.speaker = "headset";
   await room.setMicrophone(await page.microphone.choose("headset"));
-  session = new Session(page, connectionTo(client), asRoom(room), { inCall: false, ended: () => {} });
+  session = sessionIn(page, room, connectionTo(client));
   follower = new DeviceFollower(page, () => session.voice);
   await refresh();
   cues.length = 0;

@@ -1,7 +1,8 @@
-import { Client, type Post } from "@hubbub/client";
+import type { Post } from "@hubbub/client";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { fakeBrowser } from "../../client/test/fakes/browser";
 import { FakeServer, settle } from "../../client/test/fakes/server";
+import { AppClient } from "../src/state/app/client-chunk";
 import { startEdit, startReply } from "../src/chat/composer-modes";
 import { Trays } from "../src/files/uploads/trays";
 import { en } from "../src/i18n/en";
@@ -42,12 +43,12 @@ beforeEach(() => {
 describe("an account's conversation", () => {
   let server: FakeServer;
   let posts: Post[];
-  let clients: Client[];
+  let clients: AppClient[];
   const refuse = () => ({ error: { code: 400, message: "", data: { reason: "invalid" } } });
 
   /** Opens the conversation in a new tab, which is also what follows a crash. */
   async function openTab(): Promise<Chat & { drafts: Drafts }> {
-    const client = new Client({ url: "https://voice.example", name: "Ann", conversations: true });
+    const client = new AppClient({ url: "https://voice.example", name: "Ann", conversations: true });
     clients.push(client);
     await client.connect();
     await settle();

@@ -9,14 +9,17 @@ import {
   type SoundsEvents,
   type VideoStatus,
 } from "@hubbub/client";
+import { VoiceController } from "@hubbub/client/internal/voice";
 import { vi } from "vitest";
 import { fakeCaptions } from "../src/fixture/fake-captions";
 import { FakePublisher } from "../src/fixture/fake-publisher";
 import { FakeAsides } from "../src/fixture/fake-voice-whispers";
 import { Connection } from "../src/state/app/connection.svelte";
 import { Page } from "../src/state/app/page.svelte";
-// The app imports this on joining. Compiling it then could outlast the timeout of a `waitFor`.
-import "../src/state/room/session.svelte";
+import { Session } from "../src/state/room/session.svelte";
+import { JoinPreference } from "../src/state/room/join-preference";
+import { Navigation } from "../src/state/room/navigation.svelte";
+import { seatDevices } from "../src/state/room/seat-devices";
 import type { VoiceClient, VoiceRoom } from "../src/state/app/voice-client";
 
 export const person = (id: string, on: Partial<Participant> = {}) =>
@@ -92,6 +95,7 @@ export class Client extends Source<ClientEvents> {
   readonly sounds = new Sounds();
   readonly ownState = new OwnState(() => Promise.reject(new Error("unexpected request")));
   readonly files = { load: async () => new Blob() };
+  readonly voice = new VoiceController(this as unknown as VoiceClient);
   suspend = () => "resume-1";
   readonly connect = vi.fn(async () => this.user);
   readonly close = vi.fn(async () => {});
@@ -107,6 +111,18 @@ export function connectionTo(client: Client): Connection {
   const connection = new Connection(() => client as unknown as VoiceClient);
   connection.open("me");
   return connection;
+}
+
+/** Seats the user in a room that has been joined. Its name says whether it is a call's. */
+export function sessionIn(page: Page, room: Room, connection = connectionTo(new Client())): Session {
+  const isCall = room.name.startsWith("call:");
+  const made: { session?: Session } = {};
+  const memory = isCall ? { kept: "unset" as const } : new JoinPreference(page.preferences, () => made.session?.voice);
+  // The preference of an earlier session must not mute the room that a test has prepared.
+  if (!room.muted && !isCall) page.preferences.joinAs = "talk";
+  const devices = seatDevices(page, new Navigation(page.dialog));
+  const seat = connection.client!.voice.adopt(asRoom(room), { devices, memory })!;
+  return (made.session = new Session(page, connection, seat));
 }
 
 /** A page in English whose devices open at once, and give `track`. */

@@ -2,7 +2,8 @@ import { HubbubError } from "@hubbub/client";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { App } from "../src/state/app.svelte";
 import type { VoiceClient } from "../src/state/app/voice-client";
-import { Client, fakePage, Room, track } from "./fakes";
+import type { Voice } from "../src/state/room/voice.svelte";
+import { Client, fakePage, person, Room, track } from "./fakes";
 
 const ben = { id: "u-ben", name: "Ben" };
 let client: Client;
@@ -43,6 +44,54 @@ test("the connection and microphone are held until leaving is acknowledged", asy
   expect(now()).toEqual(["ended", true, "none"]);
   heard();
   await vi.waitFor(() => expect(now()).toEqual(["ended", false, "none"]));
+});
+
+function joinAs(role: "speaker" | "listener"): void {
+  client.join.mockImplementationOnce(async (name, options) => {
+    const { microphone = null, muted } = options as { microphone?: MediaStreamTrack; muted: boolean };
+    return Object.assign(new Room(), { name, microphone, muted, self: person("me", { role }) });
+  });
+}
+
+test("a listener is not asked for the microphone, and the lobby's preview closes", async () => {
+  joinAs("listener");
+  await app.rooms.join();
+  expect([app.navigation.room, vi.mocked(app.page.microphone.open).mock.calls]).toEqual(["tea", []]);
+  app.rooms.leave();
+  await app.page.microphone.open();
+  joinAs("listener");
+  await app.rooms.join();
+  expect([app.page.microphone.track, app.navigation.session?.voice.hasMicrophone]).toEqual([null, false]);
+});
+
+test("a user who has spoken and then only listened is muted in the next room", async () => {
+  for (const [room, role, muted] of [
+    ["tea", "speaker", false],
+    ["stage", "listener", true],
+    ["tea", "speaker", true],
+  ] as const) {
+    joinAs(role);
+    await app.rooms.joinFromList(room, true);
+    expect([app.navigation.room, app.navigation.session?.voice.muted]).toEqual([room, muted]);
+  }
+});
+
+test.each([
+  ["nothing", false, () => {}],
+  ["deafening", true, (voice: Voice) => voice.toggleDeafened()],
+  ["a voice message", true, (voice: Voice) => void voice.holdBack()],
+])("after %s during the permission prompt, the user is muted: %s", async (_, muted, meanwhile) => {
+  let allow = () => {};
+  const allowed = new Promise<MediaStreamTrack>((resolve) => (allow = () => resolve(track)));
+  vi.mocked(app.page.microphone.open).mockReturnValue(allowed);
+  joinAs("speaker");
+  await app.rooms.join();
+  const { voice } = app.navigation.session!;
+  expect([voice.muted, app.page.preferences.joinAs]).toEqual([true, "talk"]);
+  meanwhile(voice);
+  allow();
+  await vi.waitFor(() => expect(voice.hasMicrophone).toBe(true));
+  expect(voice.muted).toBe(muted);
 });
 
 test("an ended room reports its reason, and invalid input returns to the lobby", async () => {
@@ -150,9 +199,9 @@ test("a call resumes after a reload when the account and guest names differ", as
   vi.spyOn(app.page.microphone, "open").mockImplementation(async () => (app.page.microphone.track = track));
   await vi.waitFor(() => expect(app.navigation.session).not.toBeNull());
   expect([app.navigation.call?.id, connect.mock.calls]).toEqual(["c1", [["Ada", "r", undefined, undefined]]]);
-  // The browser would ask for the microphone: the call does not wait for that.
-  expect(client.join).toHaveBeenCalledWith("call:c1", {
-    muted: true,
+  // The browser may ask for the microphone, and the join does not wait for that.
+  expect(client.join.mock.lastCall?.[1]).not.toHaveProperty("microphone");
+  expect(client.join.mock.lastCall?.[1]).toMatchObject({
     slots: 2,
     video: 2,
     encryption: "ask",

@@ -4,9 +4,9 @@ import { beforeEach, describe, expect, test, vi } from "vitest";
 import type { Page } from "../src/state/app/page.svelte";
 import { Preferences } from "../src/state/app/preferences.svelte";
 import { Sidebar } from "../src/state/home/sidebar.svelte";
-import { Session } from "../src/state/room/session.svelte";
+import type { Session } from "../src/state/room/session.svelte";
 import { FakeStorage } from "./fake-storage";
-import { asRoom, Client, connectionTo, fakePage, Room } from "./fakes";
+import { fakePage, Room, sessionIn } from "./fakes";
 
 let storage: FakeStorage;
 let page: Page;
@@ -111,7 +111,7 @@ describe("in voice", () => {
   };
   beforeEach(() => {
     room = Object.assign(new Room(), { setMusic: async () => {} });
-    session = new Session(page, connectionTo(new Client()), asRoom(room), { inCall: false, ended: () => {} });
+    session = sessionIn(page, room);
   });
 
   test("push-to-talk from another tab mutes, and voice activity does not unmute", () => {

@@ -1,9 +1,9 @@
 import type { ConnectionQuality } from "@hubbub/client";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import type { Page } from "../src/state/app/page.svelte";
-import { Session } from "../src/state/room/session.svelte";
+import type { Session } from "../src/state/room/session.svelte";
 import { followTalkButton, talkButtonOf } from "../src/ui/talk-button";
-import { asRoom, Client, connectionTo, fakePage, Room } from "./fakes";
+import { fakePage, Room, sessionIn } from "./fakes";
 
 let page: Page;
 let room: Room;
@@ -13,7 +13,7 @@ beforeEach(() => {
   vi.useFakeTimers();
   page = fakePage();
   room = new Room();
-  session = new Session(page, connectionTo(new Client()), asRoom(room), { inCall: false, ended: () => {} });
+  session = sessionIn(page, room);
   session.voice.useTalkMode("push");
 });
 

@@ -1,15 +1,14 @@
 import type { Role } from "@hubbub/client";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import type { Page } from "../src/state/app/page.svelte";
-import { Session } from "../src/state/room/session.svelte";
-import { asRoom, Client, connectionTo, fakePage, person, Room, track } from "./fakes";
+import type { Session } from "../src/state/room/session.svelte";
+import { fakePage, person, Room, sessionIn, track } from "./fakes";
 
 let page: Page;
 let room: Room;
 let session: Session;
 
-const enter = (inRoom: Room) =>
-  new Session(page, connectionTo(new Client()), asRoom(inRoom), { inCall: false, ended: () => {} });
+const enter = (inRoom: Room) => sessionIn(page, inRoom);
 const toasts = () => vi.mocked(page.toasts.show).mock.calls;
 
 beforeEach(() => {
@@ -143,7 +142,7 @@ describe("a muted user rejoins muted", () => {
     const hear = session.voice.holdBack();
     expect([room.muted, joins()]).toEqual([true, true]);
     hear();
-    const inCall = new Session(page, connectionTo(new Client()), asRoom(new Room()), { inCall: true, ended: () => {} });
+    const inCall = sessionIn(page, Object.assign(new Room(), { name: "call:c1" }));
     await inCall.voice.toggleMuted();
     expect([inCall.voice.muted, joins()]).toEqual([true, true]);
   });

@@ -1,10 +1,9 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { Connection } from "../src/state/app/connection.svelte";
-import { Session } from "../src/state/room/session.svelte";
 import type { ChatState } from "../src/state/app/suspended";
 import { TabMemory } from "../src/state/app/tab-memory";
 import type { VoiceClient } from "../src/state/app/voice-client";
-import { asRoom, Client, connectionTo, fakePage, person, Room } from "./fakes";
+import { Client, connectionTo, fakePage, person, Room, sessionIn } from "./fakes";
 
 function fakeStorage(): Storage {
   const items = new Map<string, string>();
@@ -77,8 +76,7 @@ test("the guest token is sent on each connection until sign-in", () => {
 
 test("rejoining a room restores private messages and the recipient", () => {
   const page = fakePage();
-  const enter = (room: Room) =>
-    new Session(page, connectionTo(new Client()), asRoom(room), { inCall: false, ended: () => {} });
+  const enter = (room: Room) => sessionIn(page, room);
   const first = enter(new Room());
   first.chat.receive({ id: "w1", from: { id: "u-ben", name: "ben" }, to: "u-me", text: "psst", time: 1 });
   first.chat.whisperTo({ user: "u-ben", name: "ben" });
@@ -98,7 +96,7 @@ test("the recipient is cleared once offline, and the draft stays private", async
   const page = fakePage();
   const room = new Room();
   const client = Object.assign(new Client(), { users: vi.fn(async () => [{ id: "u-ben", name: "ben" }]) });
-  const { chat } = new Session(page, connectionTo(client), asRoom(room), { inCall: false, ended: () => {} });
+  const { chat } = sessionIn(page, room, connectionTo(client));
   chat.whisperTo({ user: "u-ben", name: "ben" });
   chat.draft = "just for you";
   const { participants } = room;

@@ -2,10 +2,10 @@ import type { Aside } from "@hubbub/client";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { FakeAside } from "../src/fixture/fake-voice-whispers";
 import type { Page } from "../src/state/app/page.svelte";
-import { Session } from "../src/state/room/session.svelte";
+import type { Session } from "../src/state/room/session.svelte";
 import { TabMemory } from "../src/state/app/tab-memory";
 import { followWhisperKey } from "../src/state/room/whisper-key";
-import { asRoom, Client, connectionTo, fakePage, person, Room } from "./fakes";
+import { Client, connectionTo, fakePage, person, Room, sessionIn } from "./fakes";
 
 const user = (name: string) => ({ id: `u-${name}`, name });
 const names = (users: readonly { name: string }[]) => users.map(({ name }) => name);
@@ -19,7 +19,7 @@ let session: Session | undefined;
 function enter(next = new Room(), inCall = false): Session {
   session?.close();
   room = next;
-  return (session = new Session(page, connectionTo(client), asRoom(room), { inCall, ended: () => {} }));
+  return (session = sessionIn(page, inCall ? Object.assign(room, { name: "call:c1" }) : room, connectionTo(client)));
 }
 
 function key(type: "keydown" | "keyup", more: Partial<KeyboardEvent> = {}): void {

@@ -1,4 +1,3 @@
-import type { Client as SDKClient } from "@hubbub/client";
 import { untrack } from "svelte";
 import { readToken, renewsToken, takeToken } from "../text/access-token";
 import { keyFromUrl } from "../text/room-key";
@@ -7,6 +6,7 @@ import { takeTokenForRoom } from "../text/room-token";
 import { suspendedSession } from "./app/suspended";
 import { repairAddress } from "../text/key-address";
 import { AutoIdle } from "./app/auto-idle";
+import type { AppClient } from "./app/client-chunk";
 import { Calls } from "./room/calls.svelte";
 import { Connection, type Connect } from "./app/connection.svelte";
 import {
@@ -284,7 +284,7 @@ export class App {
 /** Returns a connection whose client is downloaded when it is first needed. */
 function connectionByToken(page: Page, given: () => string | undefined): Connection {
   const client = { name: "hubbub-app", version: "1" };
-  let Client: typeof SDKClient;
+  let Client: typeof AppClient;
   const connect: Connect = (name, resume, guest, socket) => {
     const token = page.claims ? given() : undefined;
     return new Client({
@@ -304,5 +304,9 @@ function connectionByToken(page: Page, given: () => string | undefined): Connect
       ...(socket && { socket }),
     });
   };
-  return new Connection(connect, page.memory, async () => void ({ Client } = await import("./app/client-chunk")));
+  return new Connection(
+    connect,
+    page.memory,
+    async () => void ({ AppClient: Client } = await import("./app/client-chunk")),
+  );
 }

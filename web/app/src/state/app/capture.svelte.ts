@@ -113,10 +113,10 @@ export abstract class Capture {
             return this.#newest();
           }
           this.#settle();
-          const { interrupted } = this;
+          const replaces = this.track !== null; // which stops, although a room may be sending it
           this.setTrack(track);
           this.error = null;
-          if (interrupted) this.onreplaced(track);
+          if (replaces) this.onreplaced(track);
           return track;
         },
         (error: unknown) => {
@@ -164,8 +164,7 @@ export abstract class Capture {
   /** Reacquires the same device, without falling back to the default. */
   async #reacquire(silenced: MediaStreamTrack): Promise<void> {
     const { deviceId = "" } = silenced.getSettings();
-    const track = await this.request(deviceId + this.constraintsKey, () => this.acquire(deviceId));
-    if (track && track !== silenced) this.onreplaced(track);
+    await this.request(deviceId + this.constraintsKey, () => this.acquire(deviceId));
   }
 
   #newest(): Promise<MediaStreamTrack | null> | MediaStreamTrack | null {

@@ -1,2 +1,8 @@
 /** The entry of the chunk with the protocol and media client, which the lobby does not need. */
-export { Client } from "@hubbub/client";
+import { Client } from "@hubbub/client";
+import { VoiceController } from "@hubbub/client/internal/voice";
+import type { VoiceRoom } from "./voice-client";
+
+export class AppClient extends Client {
+  readonly voice = new VoiceController<VoiceRoom>(this);
+}

@@ -11,6 +11,7 @@ import type {
   Room,
   Sounds,
 } from "@hubbub/client";
+import type { VoiceController } from "@hubbub/client/internal/voice";
 
 /** Members that are public only for use within the SDK. */
 type Internal =
@@ -24,6 +25,7 @@ type Internal =
   | "onhearing"
   | "volumeOfUser"
   | "onwhisper"
+  | "onmute"
   | "whisper"
   | "gate"
   | "firstSeq"
@@ -50,6 +52,7 @@ export type VoiceClient = Pick<
     keyof Client,
     | "join"
     | "setToken"
+    | "optionsChanged"
     | "room"
     | "asides"
     | "accounts"
@@ -63,6 +66,7 @@ export type VoiceClient = Pick<
     | "sounds"
   >
 > & {
+  readonly voice: VoiceController<VoiceRoom>;
   readonly asides: VoiceAsides;
   readonly accounts: Omit<Accounts, "receive">;
   /** The fixture has none. */

@@ -1,11 +1,16 @@
-import { HubbubError, type Call, type CallMedia, type EncryptionMemory, type User } from "@hubbub/client";
+import { HubbubError } from "@hubbub/client";
+import type { Call, CallMedia, EncryptionMemory, User } from "@hubbub/client";
+import type { OwnCall, SeatRequest } from "@hubbub/client/internal/voice";
 import { Ringtone } from "../../audio/ringtone";
 import { CallNotification } from "./call-notification";
 import type { Connection } from "../app/connection.svelte";
 import type { CurrentCall, Navigation } from "./navigation.svelte";
 import type { Page } from "../app/page.svelte";
 import { suspendedCall } from "../app/suspended";
+import type { VoiceRoom } from "../app/voice-client";
 import { kindOfUser } from "../../text/user-kind";
+import { seatDevices } from "./seat-devices";
+import type { Session } from "./session.svelte";
 
 /** How a call ended. */
 export type OutcomeKind =
@@ -59,7 +64,7 @@ const outcomeWithReturnDurationMs = 60_000;
 /** Milliseconds to wait for the other person's call after ours was refused as a duplicate of it. */
 const crossedCallTimeout = 2_000;
 
-/** Incoming and outgoing calls, from the first ring to the outcome that is shown afterwards. */
+/** Shows and rings the calls of the voice controller, from the first ring to the outcome afterwards. */
 export class Calls {
   /** Ringing incoming calls, oldest first. */
   incoming = $state.raw<readonly Call[]>([]);
@@ -83,6 +88,8 @@ export class Calls {
   #shelved: Outcome | null = null;
   /** What the current call began with, for a reload before its room is joined. */
   #encryption = newCall;
+  /** The call that was placed or answered here, until it is over or the user ends it. */
+  #own: OwnCall<VoiceRoom> | undefined;
 
   constructor(page: Page, connection: Connection, navigation: Navigation) {
     this.#page = page;
@@ -115,13 +122,16 @@ export class Calls {
       return;
     }
     if (!this.outgoing) return;
+    const { camera } = this.#page;
     // The call does not wait for the camera, and goes on without one.
-    if (media === "video") void this.#page.camera.ready();
+    if (media === "video") void camera.ready();
     this.#ring.start("outgoing");
     try {
-      const call = await client.call(person.id, media);
-      // Cancelled before it began.
-      if (this.outgoing === null) void client.hangup(call.id).catch(() => {});
+      const placed = client.voice.place(person.id, media, (call) =>
+        this.#enter(call, call.to, { camera: camera.track !== null || camera.opening }),
+      );
+      this.#follow(client.voice.call, person, media);
+      await placed;
     } catch (error) {
       if (this.outgoing?.person === person && client.calls.some(({ state }) => state === "accepted"))
         return this.#end("inCall", person, media);
@@ -143,38 +153,28 @@ export class Calls {
   }
 
   cancel(): void {
-    const call = this.outgoing?.call;
-    this.outgoing = null;
-    this.#updateRingtone();
-    if (call) this.#hangUp(call.id);
+    if (!this.outgoing) return;
+    this.#hangUp();
+    this.#stopCalling();
     this.#restoreOutcome();
   }
 
   /** Accepts with or without the user's own camera. The other person's is shown in either case. */
   async accept(call: Call, withCamera = false): Promise<void> {
-    if (this.accepting || this.current) return;
+    const voice = this.#connection.client?.voice;
+    if (!voice || this.accepting || this.current) return;
     this.accepting = call.id;
-    if (this.outgoing) this.cancel();
+    this.cancel();
     this.#shelveOutcome();
     this.#updateRingtone();
-    const { camera, microphone } = this.#page;
-    if (withCamera) void camera.ready();
-    else camera.close();
-    // Without a microphone the user can still listen. The call's mute button asks again.
-    await microphone.ready();
-    try {
-      const accepted = await this.#connection.client!.answer(call.id, true);
-      this.#remove(call);
-      await this.#enter(accepted, call.from, { camera: withCamera });
-    } catch (error) {
-      const tooLate = error instanceof HubbubError && (error.code === 409 || error.code === 404);
-      const elsewhere = this.#connection.client?.calls.some(({ id }) => id === call.id);
-      this.#remove(call);
-      this.#end(!tooLate ? "failed" : elsewhere ? "elsewhere" : "missed", call.from, call.media);
-    } finally {
-      this.accepting = undefined;
-      this.#remove(call);
-    }
+    if (withCamera) void this.#page.camera.ready();
+    else this.#page.camera.close();
+    const answered = voice.answer(call, (accepted) => this.#enter(accepted, call.from, { camera: withCamera }));
+    this.#follow(voice.call, call.from, call.media);
+    await answered.catch(() => {}); // `#follow` reports it
+    await voice.call?.seat?.entered();
+    this.accepting = undefined;
+    this.#updateRingtone();
   }
 
   async decline(call: Call): Promise<void> {
@@ -185,8 +185,8 @@ export class Calls {
   hangUp(): void {
     const { current } = this;
     if (!current) return;
+    this.#hangUp();
     this.#end("ended", current.person, current.media);
-    this.#hangUp(current.id);
   }
 
   dismiss(): void {
@@ -201,16 +201,14 @@ export class Calls {
     this.#scheduleDismiss();
   }
 
+  /** Rings for an incoming call, and says why it has stopped unless the user has answered it here. */
   receive(call: Call): void {
-    const own = call.from.id === this.#connection.client?.user?.id;
-    if (call.state === "ringing") {
-      if (!own) this.#onRinging(call);
-      else if (this.outgoing?.person.id === call.to.id && !this.outgoing.call)
-        this.outgoing = { ...this.outgoing, call };
-      return;
-    }
-    if (own) this.#onOutgoingChanged(call);
-    else this.#onIncomingChanged(call);
+    if (call.from.id === this.#connection.client?.user?.id) return;
+    if (call.state === "ringing") return this.#onRinging(call);
+    if (this.#own?.call?.id === call.id || !this.incoming.some(({ id }) => id === call.id)) return;
+    this.#remove(call);
+    if (call.state === "accepted") this.#show("elsewhere", call.from, call.media);
+    else if (call.state !== "declined") this.#show("missed", call.from, call.media);
   }
 
   /** Saves the call on page unload so that the next page can resume it. */
@@ -244,7 +242,7 @@ export class Calls {
     const suspended = suspendedCall.take();
     if (!suspended) return;
     this.#navigation.go({ kind: "returning", room: "" });
-    let begun = suspended.with;
+    const begun = suspended.with;
     try {
       await this.#connection.prepare();
       const client = this.#connection.open(suspended.name, suspended.resume);
@@ -252,18 +250,12 @@ export class Calls {
       const call = client.calls.find(({ id, state }) => id === suspended.call && state === "accepted");
       // The peer hung up, or the grace period expired.
       if (!call) return void (begun && this.#show("ended", begun.person, begun.media, undefined, suspended.back));
-      begun = { person: call.from.id === user.id ? call.to : call.from, media: call.media };
-      if (suspended.camera) void this.#page.camera.ready();
-      // The grace period is short, so join first if the browser would prompt for permission.
-      const asks = !(await this.#page.microphone.allowed());
-      if (!asks) await this.#page.microphone.ready();
-      await this.#enter(call, begun.person, {
-        encryption: unknownCall,
-        ...suspended,
-        takeOver: call.elsewhere === true,
-      });
+      const person = call.from.id === user.id ? call.to : call.from;
+      const entry = { encryption: unknownCall, ...suspended, takeOver: call.elsewhere === true };
+      client.voice.resumeCall(call, () => this.#enter(call, person, entry));
+      this.#follow(client.voice.call, person, call.media);
+      await client.voice.seat?.entered();
       this.#navigation.session?.captions.resumed();
-      if (asks && !suspended.muted && !suspended.deafened) void this.#navigation.session?.voice.toggleMuted();
     } catch {
       if (begun) this.#end("failed", begun.person, begun.media);
     } finally {
@@ -271,42 +263,45 @@ export class Calls {
     }
   }
 
-  /** A call that the user placed, on this device or another, has a new state. */
-  #onOutgoingChanged(call: Call): void {
-    if (this.current?.id === call.id) return this.#end(call.interrupted ? "interrupted" : "ended", call.to, call.media);
-    if (this.outgoing?.call?.id !== call.id) return;
-    if (call.interrupted) return this.#end("interrupted", call.to, call.media);
-    switch (call.state) {
-      case "accepted": {
-        const { camera } = this.#page; // on, or about to be
-        const entered = this.#enter(call, call.to, { camera: camera.track !== null || camera.opening });
-        void entered.catch(() => {
-          this.#end("failed", call.to, call.media);
-          this.#hangUp(call.id); // the other person would wait in vain
-        });
-        break;
-      }
-      case "cancelled": // on another device
-        this.outgoing = null;
-        this.#updateRingtone();
-        this.#restoreOutcome();
-        break;
-      default:
-        this.#end(
-          call.state === "declined" ? "declined" : call.state === "missed" ? "unanswered" : "ended",
-          call.to,
-          call.media,
-        );
-    }
+  #follow(own: OwnCall<VoiceRoom> | undefined, person: User, media: CallMedia): void {
+    if (!own || own === this.#own) return;
+    this.#own = own;
+    own.on("changed", () => {
+      const { call, state } = own;
+      if (own !== this.#own) return;
+      if (state === "ringing" && call && this.outgoing) this.outgoing = { ...this.outgoing, call };
+      if (state !== "over") return;
+      this.#own = undefined;
+      if (own.seat) this.#onLeft(own, person, media);
+      else if (call && own.callee === undefined) this.#onAnswerFailed(call, own.error);
+      else if (call) this.#onNotAnswered(call); // `place` reports a refusal
+    });
   }
 
-  #onIncomingChanged(call: Call): void {
-    if (this.current?.id === call.id)
-      return this.#end(call.interrupted ? "interrupted" : "ended", call.from, call.media);
-    if (this.accepting === call.id || !this.incoming.some(({ id }) => id === call.id)) return;
+  #onLeft({ call, seat }: OwnCall<VoiceRoom>, person: User, media: CallMedia): void {
+    const { reason, why } = seat?.departure ?? {};
+    if (reason === "closed") return; // the page is unloading
+    if (call?.interrupted) return this.#end("interrupted", person, media);
+    const hasFailed = call?.state === "accepted" && (reason !== undefined || seat?.error !== undefined);
+    if (reason !== "replaced") return this.#end(hasFailed ? "failed" : "ended", person, media);
+    this.#page.leavesDevicesOff = true;
+    this.#end("left", person, media);
+    this.outcome &&= { ...this.outcome, back: "", to: why?.elsewhere ?? seat?.name ?? "" };
+  }
+
+  #onAnswerFailed(call: Call, error: unknown): void {
+    const isTooLate = error === undefined || (error instanceof HubbubError && [404, 409].includes(error.code));
+    const goesOn = this.#connection.client?.calls.some(({ id }) => id === call.id);
     this.#remove(call);
-    if (call.state === "accepted") this.#show("elsewhere", call.from, call.media);
-    else if (call.state !== "declined") this.#show("missed", call.from, call.media);
+    if (isTooLate) this.#end(goesOn ? "elsewhere" : "missed", call.from, call.media);
+    else this.#end("failed", call.from, call.media);
+  }
+
+  #onNotAnswered({ state, interrupted, to, media }: Call): void {
+    if (interrupted) return this.#end("interrupted", to, media);
+    if (state === "cancelled") return this.cancel(); // on another device
+    if (state === "missed") this.#end("unanswered", to, media);
+    else this.#end(state === "declined" ? "declined" : "ended", to, media);
   }
 
   #onRinging(call: Call): void {
@@ -344,8 +339,8 @@ export class Calls {
     else this.#ring.stop();
   }
 
-  /** Joins the call's room. A room that the user is in is left. */
-  async #enter(call: Call, person: User, entry: JoinState): Promise<void> {
+  /** Shows an accepted call instead of the user's room, and returns the request for its seat. */
+  #enter(call: Call, person: User, entry: JoinState): SeatRequest<VoiceRoom> {
     const {
       since = Date.now(),
       back = this.#navigation.room || this.#returnRoom,
@@ -354,48 +349,56 @@ export class Calls {
       camera = false,
       encryption = newCall,
     } = entry;
-    this.#encryption = encryption;
+    const { language, preferences, toasts } = this.#page;
     const current = { id: call.id, person, media: call.media, since, back };
+    const talks = !muted && preferences.talkMode === "open";
+    this.#encryption = encryption;
+    this.#remove(call);
     this.#ring.stop();
-    if (this.#navigation.session?.video.screen) this.#page.toasts.show(this.#page.language.t.moves.screenStopped);
+    if (this.#navigation.session?.video.screen) toasts.show(language.t.moves.screenStopped);
     this.#navigation.go({ kind: "call", call: current, session: null });
-    const Session = await this.#navigation.loadSession();
-    if (this.current !== current) return; // hung up meanwhile
-    if (!Session) throw new Error("the code for calls could not be loaded");
-    const {
-      microphone: { track },
-      preferences,
-    } = this.#page;
-    const silent = muted || deafened || !track || preferences.talkMode !== "open";
-    const options = { muted: silent, slots: 2, video: callVideoSlots, ...(track && { microphone: track }) };
-    const room = await this.#connection.client!.join(call.room, {
-      ...options,
+    let Loaded: typeof Session | undefined;
+    const load = async () => {
+      Loaded = await this.#navigation.loadSession();
+      if (!Loaded) throw new Error("the code for calls could not be loaded");
+    };
+    return {
       ...(entry.takeOver && { takeOver: true }),
+      slots: 2,
+      video: callVideoSlots,
       encryption: "ask",
       encryptionMemory: encryption,
       refuseUnencrypted: preferences.refuseUnencrypted.value,
-    });
-    if (this.current !== current) return void room.leave(); // hung up meanwhile
-    const ended = (reason: string, to = call.room) => {
-      if (reason !== "replaced") return this.#end("failed", person, call.media);
-      this.#page.leavesDevicesOff = true;
-      this.#end("left", person, call.media);
-      this.outcome &&= { ...this.outcome, back: "", to };
+      muted: !talks || deafened,
+      camera,
+      devices: seatDevices(this.#page, this.#navigation),
+      memory: { kept: "unset" }, // a call has a mute of its own
+      ready: load(),
+      seated: (seat, room) => {
+        if (!Loaded || this.current !== current) return void seat.leave();
+        const session = new Loaded(this.#page, this.#connection, seat);
+        if (deafened) session.voice.restoreDeafened(talks);
+        if (room.publishing.afterAbsence) this.#page.camera.close(); // the preview's
+        this.outgoing = null;
+        this.#navigation.go({ kind: "call", call: current, session });
+        this.#updateRingtone();
+      },
     };
-    const session = new Session(this.#page, this.#connection, room, { inCall: true, ended });
-    if (deafened) session.voice.restoreDeafened(!muted && preferences.talkMode === "open");
-    this.#navigation.go({ kind: "call", call: current, session });
-    this.outgoing = null;
-    this.#updateRingtone();
-    if (camera) session.video.restoreCamera();
   }
 
   #end(kind: OutcomeKind, person: User, media: CallMedia): void {
     const { current } = this;
     const lasted = current && kind === "ended" ? Date.now() - current.since : undefined;
     this.#show(kind, person, media, lasted, current?.back);
-    this.outgoing = null;
     if (current) this.#navigation.go({ kind: "lobby" });
+    this.#stopCalling();
+  }
+
+  #stopCalling(): void {
+    const voice = this.#navigation.session?.voice;
+    // The room does not use the microphone that was opened for the call.
+    if (this.outgoing && voice && !voice.hasMicrophone && !voice.talks) this.#page.microphone.close();
+    this.outgoing = null;
     this.#updateRingtone();
   }
 
@@ -431,8 +434,10 @@ export class Calls {
     );
   }
 
-  #hangUp(id: string): void {
-    void this.#connection.finish(this.#connection.client?.hangup(id));
+  #hangUp(): void {
+    const own = this.#own;
+    this.#own = undefined;
+    if (own) void this.#connection.finish(own.hangUp());
   }
 }
 

@@ -1,7 +1,7 @@
 import type { Page } from "../app/page.svelte";
+import type { VoiceRoom } from "../app/voice-client";
 import type { Navigation } from "./navigation.svelte";
 import { previewRoom } from "./room-preview";
-import type { Session } from "./session.svelte";
 
 /** Whether the user agreed to join a recorded room. Joining after seeing the notice counts as agreeing. */
 export type Consent = "given" | "broadcast only" | "declined" | "not asked";
@@ -25,11 +25,8 @@ export async function confirmJoining(
   return preJoin.recorded ? "given" : "broadcast only";
 }
 
-/** Mutes a user who joined a recorded room, or one with outside listeners, without a notice: the lookup failed, or that had just begun. */
-export function muteIfUninformed(session: Session | null, consent: Consent): void {
-  if (
-    (session?.capture.recording && consent !== "given") ||
-    (session?.capture.broadcast?.listeners && consent === "not asked")
-  )
-    session.voice.silence();
+/** Whether the user has joined a recorded room, or one with outside listeners, without a notice: the lookup failed, or that had just begun. */
+export function isUninformed(room: VoiceRoom, consent: Consent): boolean {
+  if (room.recording && consent !== "given") return true;
+  return Boolean(room.broadcast?.listeners) && consent === "not asked";
 }

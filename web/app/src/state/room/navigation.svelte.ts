@@ -81,7 +81,7 @@ export class Navigation {
   go(route: Route): void {
     const before = this.session;
     this.#route = route;
-    if (before && before.roomInfo.name !== this.session?.roomInfo.name) this.onleaving(before.leave());
+    if (before && before !== this.session) this.onleaving(before.leave());
     this.#dialog.open = null;
     if (this.session || route.kind === "lobby" || route.kind === "ended") this.#applyPressedEarly();
     // A page must not hide that a call begins, or that the user was put out of a room.
@@ -106,7 +106,7 @@ export class Navigation {
   #applyPressedEarly(): void {
     const voice = this.session?.voice;
     if (this.#pressedEarly === "deafen" && !voice?.deafened) voice?.toggleDeafened();
-    if (this.#pressedEarly === "mute" && !voice?.muted) voice?.silence();
+    if (this.#pressedEarly === "mute") voice?.silence();
     this.#pressedEarly = undefined;
   }
 }

@@ -1,4 +1,5 @@
-import { encryptionRefusalOf, HubbubError, isRoomKey } from "@hubbub/client";
+import { encryptionRefusalOf, HubbubError } from "@hubbub/client";
+import type { Seat } from "@hubbub/client/internal/voice";
 import { hasTokenInUrl } from "../../text/access-token";
 import { describeFiles } from "../../text/files";
 import { roomFromPath, defaultRoom, toRoomName } from "../../text/room-name";
@@ -8,10 +9,11 @@ import type { Connection, PrivateMessage } from "../app/connection.svelte";
 import type { EndReason, Navigation } from "./navigation.svelte";
 import type { Page } from "../app/page.svelte";
 import type { People } from "../app/people.svelte";
-import { wasReplaced } from "../app/replaced-keys";
+import type { VoiceRoom } from "../app/voice-client";
 import { endReason } from "./end-reason";
+import { Entrance, type Entry, type RoomRequest } from "./entrance";
 import { followSession } from "./follow-session.svelte";
-import { confirmJoining, muteIfUninformed, type Consent } from "./join-consent";
+import { confirmJoining, isUninformed, type Consent } from "./join-consent";
 import type { Session } from "./session.svelte";
 import { suspendedSession, type SuspendedSession } from "../app/suspended";
 import { Tabs } from "./tabs.svelte";
@@ -25,11 +27,6 @@ export interface Moved {
   readonly room: string;
   /** The move ended the user's screen share. */
   readonly screenStopped?: boolean;
-}
-
-interface EnterOptions {
-  readonly claim?: number | undefined;
-  readonly refused?: (error: unknown) => void;
 }
 
 /** Joins and leaves rooms: from the lobby, by URL, after a reload, or by taking over from another tab. */
@@ -52,10 +49,13 @@ export class Rooms {
   readonly #navigation: Navigation;
   readonly #calls: Calls;
   readonly #people: People;
+  readonly #entrance: Entrance;
   /** Private messages received while there was no chat. */
   #whispers: PrivateMessage[] = [];
   /** Set during a join that the user has not asked for, which must not replace another view. */
   #keepsView: (() => boolean) | undefined;
+  /** Resolves once `joining` is cleared. */
+  #joined: Promise<unknown> | undefined;
 
   constructor(page: Page, connection: Connection, navigation: Navigation, calls: Calls, people: People) {
     this.#page = page;
@@ -63,6 +63,7 @@ export class Rooms {
     this.#navigation = navigation;
     this.#calls = calls;
     this.#people = people;
+    this.#entrance = new Entrance(page, connection, navigation, (...seated) => this.#show(...seated));
     followSession(navigation, this.tabs, () => this.withdrawScreenStopped());
     if (!this.invited && page.claims?.room) this.name = page.claims.room;
     connection.onwhisper = (whisper) => this.#onPrivateMessage(whisper);
@@ -102,6 +103,7 @@ export class Rooms {
 
   /** Moves the user to another room and announces it. */
   async moveTo(moved: Moved): Promise<void> {
+    if (this.joining) await this.#joined; // the room's microphone may still be opening
     const sharing = this.#navigation.session?.video.screen;
     if (this.#navigation.room !== moved.from || !(await this.#switchRoom(moved.room))) return;
     this.moved = sharing ? { ...moved, screenStopped: true } : moved;
@@ -140,7 +142,7 @@ export class Rooms {
     const consent = await confirmJoining(this.#page, this.#navigation, moved.from);
     if (consent === "declined" || this.moved !== moved || !(await this.confirmLeaving())) return;
     this.moved = null;
-    if (await this.#switchRoom(moved.from)) muteIfUninformed(this.#navigation.session, consent);
+    await this.#switchRoom(moved.from, (room) => isUninformed(room, consent));
   }
 
   /** Takes over the session of the tab that is in the room. */
@@ -245,166 +247,115 @@ export class Rooms {
   async #joinAsPreferred(room: string, consenting: Consent | Promise<Consent>, textOnly = false): Promise<void> {
     const { place } = this.#navigation;
     const { microphone, name, preferences } = this.#page;
+    const requestedAt = Date.now();
+    const listens = textOnly || preferences.joinAs === "listen";
     this.name = room;
-    this.joining = true;
-    void this.#navigation.loadSession(); // while the microphone opens
-    // Without a microphone the user joins muted, and the room says so.
-    const opened = Promise.resolve(
-      textOnly || preferences.joinAs === "listen" ? microphone.close() : microphone.ready(),
-    );
-    this.#connectMeanwhile(name, room, opened).catch(() => {}); // joining reports it
-    try {
-      await opened;
+    if (listens) microphone.close();
+    void this.#navigation.loadSession();
+    await this.#whileJoining(async () => {
+      this.#connectMeanwhile(name, room).catch(() => {}); // joining reports it
       const consent = await consenting;
       if (consent === "declined" || this.#navigation.place !== place) return;
-      const session = await this.#enter(name, room, !textOnly && preferences.joinsTalking);
-      if (!session) return;
-      muteIfUninformed(session, consent);
-      if (!preferences.joinsTalking && !session.voice.muted) session.voice.silence(); // chosen during the join
-    } finally {
-      this.joining = false;
-    }
+      await this.#join(name, room, {
+        ...(listens && { microphone: false }),
+        muted: listens || !preferences.joinsTalking,
+        requestedAt,
+        // The user can still choose to join muted.
+        mutesIn: (joined) => !preferences.joinsTalking || isUninformed(joined, consent),
+      });
+    });
   }
 
-  /** Connects, which seats the user nowhere, while the microphone opens and the room is looked up. */
-  async #connectMeanwhile(name: string, room: string, opened: Promise<unknown>): Promise<void> {
+  /** Connects, which seats the user nowhere, while the room is looked up. */
+  async #connectMeanwhile(name: string, room: string): Promise<void> {
     const connection = this.#connection;
     await connection.prepare();
     if (!this.joining || connection.client) return;
     const client = connection.open(name, undefined, connection.earlySocket.take());
-    client.connect().catch(() => {});
-    // Until the microphone is permitted, browsers use fewer network interfaces (RFC 8828, section 5.2).
-    await opened;
-    if (client.state === "connecting" && this.#page.keys.of(room) === undefined) await client.connect({ media: true });
+    await client.connect({ media: this.#page.keys.of(room) === undefined });
   }
 
   async #resume(suspended: SuspendedSession): Promise<void> {
-    const { microphone, claims: pass, preferences } = this.#page;
-    const { name, room, resume, key, claim } = suspended;
+    const { claims: pass, preferences } = this.#page;
+    const { name, room, resume, key, claim, camera } = suspended;
     if (key !== undefined) this.#page.keys.markEncrypted(room);
     if (key) this.#page.keys.replace(room, key); // this tab's link may be from before a change
     this.#navigation.go({ kind: "returning", room });
     if (!pass?.name) preferences.name = name;
     this.name = room;
-    const talks = suspended.talks && !suspended.deafened;
     if (!suspended.deafened) this.#page.memory.deafened = undefined; // the session may come from another tab
     // Connect first, since the grace period is short. Joining reports any failure.
-    const connected = this.#connection
+    await this.#connection
       .prepare()
       .then(() => this.#connection.open(name, resume).connect())
       .catch(() => {});
-    // If the browser would prompt for permission, join first.
-    const asks = suspended.microphone && !(await microphone.allowed());
-    if (suspended.microphone && !asks) await microphone.open();
-    await connected;
-    const session = await this.#enter(name, room, talks, { claim });
+    const muted = !suspended.talks || suspended.deafened || !suspended.microphone;
+    const request = { ...(!suspended.microphone && { microphone: false }), muted, camera, claim };
+    const session = await this.#whileJoining(() => this.#join(name, room, request));
     session?.restore(suspended);
     session?.captions.resumed();
-    if (asks && talks) void session?.voice.toggleMuted();
-    if (suspended.camera) session?.video.restoreCamera();
+  }
+
+  /** Resolves to the new session, if there is one. */
+  async #join(userName: string, name: string, request: RoomRequest): Promise<Session | undefined> {
+    const { session } = this.#navigation;
+    const isThere = session?.roomInfo.name === name && session.roomInfo.key === this.#page.keys.of(name);
+    if (isThere) return undefined;
+    this.#calls.hangUp();
+    const { place } = this.#navigation;
+    return this.#entrance.join(userName, name, request).catch((error: unknown) => {
+      if (this.#navigation.place === place) this.#onJoinFailed(error, name);
+      return undefined;
+    });
   }
 
   /**
-   * Switches rooms, preserving mute, deafen, camera state and the recipient of private messages. Rejoins the previous
-   * room if the new one refuses.
+   * Switches rooms, preserving mute, deafen, camera state and the recipient of private messages. The user returns to the
+   * previous room if the new one refuses.
    */
-  async #switchRoom(room: string): Promise<boolean> {
+  async #switchRoom(name: string, mutesIn: (room: VoiceRoom) => boolean = () => false): Promise<boolean> {
     const { place } = this.#navigation;
     if (place.kind !== "room" || this.joining) return false;
-    const {
-      roomInfo: { name: before },
-      voice: { talks, deafened },
-      chat: { target },
-      video,
-    } = place.session;
-    const camera = video.camera !== null;
-    const { language, name, titles, toasts } = this.#page;
-    let refused = false;
-    this.joining = true;
+    const { target } = place.session.chat;
+    const { language, titles, toasts } = this.#page;
+    const reportRefusal = () => toasts.show(language.t.moves.refused(titles.of(name)));
     this.#keepsView = this.isViewingElsewhere;
     try {
-      const there = await this.#enter(name, room, talks && !deafened, { refused: () => (refused = true) });
-      if (refused) toasts.show(language.t.moves.refused(titles.of(room)));
-      const session = there ?? (refused ? await this.#enter(name, before, talks && !deafened) : undefined);
-      if (camera) session?.video.restoreCamera();
-      if (there && target) there.chat.restore({ entries: [], draft: "", target });
-      return there !== undefined;
+      const session = await this.#whileJoining(() => this.#entrance.switchTo(name, place.session, mutesIn));
+      const hasArrived = session?.roomInfo.name === name;
+      if (session && !hasArrived) reportRefusal();
+      if (hasArrived && target) session.chat.restore({ entries: [], draft: "", target });
+      return hasArrived;
+    } catch (error) {
+      reportRefusal();
+      const hasLeft = this.#navigation.place === place && place.session.isClosed;
+      if (hasLeft) this.#onJoinFailed(error, place.session.roomInfo.name);
+      return false;
     } finally {
-      this.joining = false;
       this.#keepsView = undefined;
     }
   }
 
-  async #enter(
-    userName: string,
-    name: string,
-    talks: boolean,
-    { claim, refused = (error) => this.#onJoinFailed(error, name) }: EnterOptions = {},
-  ): Promise<Session | undefined> {
-    const { place, session: before } = this.#navigation;
-    const { keys } = this.#page;
-    const downgrades = keys.of(name) === undefined && keys.isEncrypted(name);
-    if (downgrades && !(await this.#confirmUnencrypted(name))) return;
-    if (before?.video.screen) this.#page.toasts.show(this.#page.language.t.moves.screenStopped);
-    before?.close();
-    const stopToggles = before && this.#connection.client?.ownState.on("toggle", (what) => before.voice.toggle(what));
-    const path = location.pathname;
-    try {
-      const Session = await this.#navigation.loadSession();
-      if (keys.of(name) !== undefined && (await wasReplaced(keys.of(name)!)))
-        throw new HubbubError(403, "forbidden", "the room's link was changed", { keyChanged: true });
-      if (this.#navigation.place !== place) return;
-      if (!Session) return void this.#showError(this.#page.language.t.app.loadFailed);
-      const client = this.#connection.open(userName);
-      const { track } = this.#page.microphone;
-      const key = this.#page.keys.of(name);
-      if (key !== undefined && !isRoomKey(key))
-        throw new HubbubError(403, "forbidden", "the link's key is damaged", { encryption: "wrong_key" });
-      const room = await client.join(name, {
-        muted: !track || !talks || this.#page.memory.deafened !== undefined,
-        ...(track && { microphone: track }),
-        ...(key !== undefined && { key }),
-        ...(claim !== undefined && { claim }),
-      });
-      // The user went elsewhere meanwhile, or accepted a call.
-      if (this.#navigation.place !== place) return void room.leave();
-      if (downgrades) keys.markUnencrypted(name);
-      const ended = (reason: string, to?: string) => this.#end(endReason(reason), name, to);
-      const session = new Session(this.#page, this.#connection, room, {
-        inCall: false,
-        ended,
-        onIdle: (to) => void this.removeIdle(to),
-      });
-      if (before) session.voice.continueFrom(before.voice);
-      if (key === undefined) for (const whisper of this.#whispers.splice(0)) session.chat.receive(whisper);
-      this.moved = null;
-      const browsedOn = location.pathname !== path && roomFromPath(location.pathname) !== name;
-      const background = this.#keepsView?.() ?? browsedOn;
-      this.#navigation.go({ kind: "room", session, ...(background && { background }) });
-      // Joining any room dismisses a call's offer to return.
-      this.#calls.dismiss();
-      if (!background) this.#pushAddress(name);
-      return session;
-    } catch (error) {
-      if (this.#navigation.place === place) refused(error);
-    } finally {
-      stopToggles?.();
-    }
+  #whileJoining<T>(work: () => Promise<T>): Promise<T> {
+    this.joining = true;
+    const done = work().finally(() => (this.joining = false));
+    this.#joined = done.catch(() => {});
+    return done;
   }
 
-  /** Asks before the user enters, without a key, a room that this device knows as encrypted. */
-  async #confirmUnencrypted(room: string): Promise<boolean> {
-    const { place } = this.#navigation;
-    const { confirmation, language, titles } = this.#page;
-    const words = language.t.keyLinks.unencrypted;
-    const agreed = await confirmation.ask({
-      ...words,
-      title: words.title(titles.of(room)),
-      testid: "join-unencrypted",
+  #show(seat: Seat<VoiceRoom>, { name, key }: VoiceRoom, { Session, path }: Entry): void {
+    const session = new Session(this.#page, this.#connection, seat, {
+      ended: (reason, to) => this.#end(endReason(reason), name, to),
+      onIdle: (to) => void this.removeIdle(to),
     });
-    if (this.#navigation.place !== place) return false;
-    if (!agreed && place.kind === "returning") this.#navigation.go({ kind: "lobby" });
-    return agreed;
+    if (key === undefined) for (const whisper of this.#whispers.splice(0)) session.chat.receive(whisper);
+    this.moved = null;
+    const browsedOn = location.pathname !== path && roomFromPath(location.pathname) !== name;
+    const background = this.#keepsView?.() ?? browsedOn;
+    this.#navigation.go({ kind: "room", session, ...(background && { background }) });
+    // Joining any room dismisses a call's offer to return.
+    this.#calls.dismiss();
+    if (!background) this.#pushAddress(name);
   }
 
   /** Shows why the join failed. */

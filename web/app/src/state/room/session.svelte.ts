@@ -1,4 +1,5 @@
 import type { EncryptionRefusal, RoomLeftReason } from "@hubbub/client";
+import type { Seat } from "@hubbub/client/internal/voice";
 import { Chimes } from "../../audio/chimes";
 import { SpeakingRings } from "../../audio/speaking-rings";
 import { Announcer } from "../app/announcer.svelte";
@@ -38,10 +39,8 @@ import { keepAwake } from "./wake-lock";
 import { Watching } from "./watching.svelte";
 
 export interface SessionOptions {
-  /** Whether the room belongs to a call. */
-  readonly inCall: boolean;
   /** Called after the server has ended the session. `to`: the user has entered that room or call elsewhere. */
-  readonly ended: (
+  readonly ended?: (
     reason: RoomLeftReason | EncryptionRefusal | "locked" | "room_closed" | "revoked",
     to?: string,
   ) => void;
@@ -49,7 +48,7 @@ export interface SessionOptions {
   readonly onIdle?: (to: string) => void;
 }
 
-/** One joined room, from join to leave. It builds the parts, connects them and closes them. */
+/** The parts of a seat, from join to leave. It builds the parts, connects them and closes them. */
 export class Session implements RoomParts {
   readonly announcer = new Announcer();
   readonly layout = new LargeRoomLayout();
@@ -72,6 +71,7 @@ export class Session implements RoomParts {
   readonly capture: CaptureNotices;
   readonly idle: IdleMonitor;
 
+  readonly #seat: Seat<VoiceRoom>;
   readonly #context: PartContext;
   readonly #publisher: AttributePublisher;
   readonly #stops: (() => void)[] = [];
@@ -79,10 +79,12 @@ export class Session implements RoomParts {
   constructor(
     page: Page,
     connection: Connection,
-    room: VoiceRoom,
-    { inCall, ended, onIdle = () => {} }: SessionOptions,
+    seat: Seat<VoiceRoom>,
+    { ended = () => {}, onIdle = () => {} }: SessionOptions = {},
   ) {
-    const client = connection.client!;
+    const [client, room] = [connection.client!, seat.room!];
+    const inCall = seat.place === "call";
+    this.#seat = seat;
     const { blockFilter } = connection;
     const announce = (sentence: string) => this.announcer.announce(sentence);
     this.#context = { page, client, room, blockFilter, inCall, announce, chimes: new Chimes() };
@@ -99,7 +101,7 @@ export class Session implements RoomParts {
     this.chat = openChat(this.#context, this.roster, this.permissions, this.roomInfo);
     this.ownActions = new OwnActions(page, connection, room);
 
-    this.voice = new Voice(page, room, this.#publisher, inCall);
+    this.voice = new Voice(page, seat, this.#publisher);
     this.voice.whySilenced = () => this.permissions.whySilenced;
     this.video = new Video(page, room, () => this.roster.people, inCall, blockFilter);
     this.watching = new Watching({
@@ -109,7 +111,7 @@ export class Session implements RoomParts {
       recentSpeakers: () => this.layout.recentSpeakers,
       hasVideo: inCall,
     });
-    this.speakingPermission = new SpeakingPermission(page, room, this.voice, this.video);
+    this.speakingPermission = new SpeakingPermission(page, room, this.voice);
     this.whispers = new VoiceWhispers({ page, client, room, voice: this.voice, inCall, announce });
     this.volumes = new Volumes(page.preferences, room, this.roster, () => this.whispers.applyPlayback());
     this.volumes.isScreenStopped = (person) => this.video.choices.stoppedScreen(person);
@@ -136,7 +138,7 @@ export class Session implements RoomParts {
 
   async leave(): Promise<void> {
     this.close();
-    await this.#context.room.leave().catch(() => {});
+    await this.#seat.leave();
   }
 
   /** Closes the session and returns what another page needs to resume as the same participant. */
@@ -177,7 +179,7 @@ export class Session implements RoomParts {
     for (const part of [this.watching, ownActions, this.#publisher, soundboard, captions, capture]) part?.close();
   }
 
-  #watchEnd(ended: SessionOptions["ended"]): void {
+  #watchEnd(ended: NonNullable<SessionOptions["ended"]>): void {
     const { page, client, room } = this.#context;
     const end: typeof ended = (reason, to) => {
       const unasked = to === undefined && reason !== "replaced" && !this.#context.inCall;
@@ -241,10 +243,7 @@ export class Session implements RoomParts {
 
   #applyAudioPreferences(): void {
     const { page } = this.#context;
-    if (this.roster.listener) {
-      if (!this.voice.muted) page.toasts.show(page.language.t.controls.listenerHint);
-      this.voice.silence();
-    }
+    if (this.roster.listener && !this.#seat.request.muted) page.toasts.show(page.language.t.controls.listenerHint);
     this.#stops.push(
       followPreferences(page.preferences, this.voice, this.volumes),
       ...playStateSounds(this.#context, this.voice),

@@ -1,10 +1,9 @@
 import type { Role } from "@hubbub/client";
 import type { Page } from "../app/page.svelte";
 import type { VoiceRoom } from "../app/voice-client";
-import type { Video } from "./video.svelte";
 import type { Voice } from "./voice.svelte";
 
-/** Applies the local participant's role and server mute to the microphone and camera, and announces their changes. */
+/** Announces changes of the local participant's role and server mute. The seat applies them to the devices. */
 export class SpeakingPermission {
   /** The user was promoted from listener and has not responded to the prompt. */
   maySpeakNow = $state(false);
@@ -14,13 +13,11 @@ export class SpeakingPermission {
   readonly #page: Page;
   readonly #room: VoiceRoom;
   readonly #voice: Voice;
-  readonly #video: Video;
 
-  constructor(page: Page, room: VoiceRoom, voice: Voice, video: Video) {
+  constructor(page: Page, room: VoiceRoom, voice: Voice) {
     this.#page = page;
     this.#room = room;
     this.#voice = voice;
-    this.#video = video;
     this.#role = room.self.role;
   }
 
@@ -30,10 +27,7 @@ export class SpeakingPermission {
     this.#syncServerMute();
   }
 
-  /**
-   * Applies a role change, whether by a host, room policy or token, or while disconnected. A listener is muted with
-   * video off, and stays so after promotion until they opt in.
-   */
+  /** The role changes by a host, the room's policy or a token, also while disconnected. */
   #syncRole(): void {
     const { role } = this.#room.self;
     const before = this.#role;
@@ -46,9 +40,7 @@ export class SpeakingPermission {
     this.maySpeakNow = before === "listener";
     if (role === "listener") {
       this.#voice.silence();
-      void this.#video.stopPublishing();
     } else if (before === "listener") {
-      this.#voice.saveJoinState();
       toasts.withdraw(
         t.room.madeRole.listener,
         t.controls.listenerHint,
@@ -61,8 +53,7 @@ export class SpeakingPermission {
 
   /** A server mute cancels every pending unmute, so its end opens no microphone. */
   #syncServerMute(): void {
-    const { serverMuted = false, timedOut } = this.#room.self;
-    if (timedOut) void this.#video.stopPublishing();
+    const { serverMuted = false } = this.#room.self;
     if (serverMuted === this.#serverMuted) return;
     this.#serverMuted = serverMuted;
     if (serverMuted) {

@@ -168,12 +168,6 @@ export class Video {
     else await this.cameraOn();
   }
 
-  /** Turns the camera on because it was on before this room, unless that was long ago. */
-  restoreCamera(): void {
-    if (this.#publishing.now.afterAbsence) this.#page.camera.close();
-    else void this.cameraOn();
-  }
-
   async cameraOn(): Promise<void> {
     const { camera, toasts } = this.#page;
     const deniedReason = this.refusal("camera");
@@ -220,8 +214,6 @@ export class Video {
     if (deniedReason) return this.#page.toasts.show(deniedReason);
     void this.#room.setScreenMode(this.#page.preferences.screenMode); // not awaited: the picker needs the gesture
     await this.#attempt(this.#share(true));
-    // The user became a listener while the picker was open.
-    if (this.refusal("screen") && this.screen) await this.#attempt(this.#room.stopScreen());
   }
 
   useScreenMode(mode: ScreenMode): Promise<void> {

@@ -189,6 +189,8 @@ export class VoiceWhispers {
     this.#holders.add(holder);
     this.#parts.page.memory.whisperHeld = true;
     if (this.held || this.#closed) return;
+    // A microphone that opens during the press would not be withheld from the room.
+    if (!this.#parts.room.microphone) this.#parts.voice.silence();
     this.held = aside;
     this.newcomers = [];
     aside.speak().catch(() => this.#refresh()); // `unheard` reports it

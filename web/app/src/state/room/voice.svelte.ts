@@ -1,4 +1,5 @@
 import type { MicrophoneError } from "@hubbub/client";
+import type { Seat } from "@hubbub/client/internal/voice";
 import type { Page } from "../app/page.svelte";
 import type { TalkMode } from "../app/preferences.svelte";
 import { playsMusic, type AttributePublisher } from "./attributes";
@@ -29,18 +30,18 @@ export class Voice {
   onplaybackchange: () => void = () => {};
   /** Called when push-to-talk cannot open the microphone. */
   onrefused: () => void = () => {};
+  /** Gets a mute or unmute after `close`, for the room that is being joined. */
+  onswitching: (muted: boolean) => void = () => {};
 
   readonly #page: Page;
+  readonly #seat: Seat<VoiceRoom>;
   readonly #room: VoiceRoom;
   readonly #publishing: LivePublishing;
   #absenceSeen = $state(false);
-  /** The controls stay on screen while the next room is joined. See `continueFrom`. */
+  /** The controls stay on screen while the next room is joined. See `onswitching`. */
   readonly #afterClose = $state<{ muted?: boolean; deafened?: boolean }>({});
   readonly #publisher: AttributePublisher;
-  readonly #inCall: boolean;
   readonly #stops: (() => void)[];
-  /** Whether the last mute was requested locally rather than by a host. */
-  #mutedLocally: boolean;
   /** The number of active `holdBack` calls, such as for voice messages. */
   #holds = $state(0);
   /** Whether to unmute when the last hold is released. */
@@ -52,13 +53,13 @@ export class Voice {
   /** The latest round-trip times to the server, in milliseconds. */
   #roundTrips: number[] = [];
 
-  constructor(page: Page, room: VoiceRoom, publisher: AttributePublisher, inCall: boolean) {
+  constructor(page: Page, seat: Seat<VoiceRoom>, publisher: AttributePublisher) {
+    const room = seat.room!;
     this.#page = page;
+    this.#seat = seat;
     this.#room = room;
-    this.#inCall = inCall;
     this.#publisher = publisher;
     this.#publishing = new LivePublishing(room);
-    this.#mutedLocally = room.muted;
     // The settings can open a microphone for testing while the room has none.
     const republish = (track: MediaStreamTrack) => void (this.hasMicrophone && page.attempt(room.setMicrophone(track)));
     page.microphone.onreplaced = republish;
@@ -80,7 +81,7 @@ export class Voice {
     // The participant still has the attributes set by its previous device.
     if (room.self.attributes?.["deafened"]) publisher.deafened(false);
     // A user who places or accepts a call wants to hear it.
-    if (inCall) return;
+    if (seat.place === "call") return;
     const { deafened } = page.memory;
     if (deafened?.user === room.self.user) this.restoreDeafened(deafened.talks);
     else page.memory.deafened = undefined;
@@ -96,6 +97,11 @@ export class Voice {
     return this.#room.self.role === "listener" || this.#room.self.serverMuted === true;
   }
 
+  /** Whether the user is unmuted, or will be once a permission prompt has opened the microphone. */
+  get #isOn(): boolean {
+    return !this.muted || (this.#afterClose.muted === undefined && this.#seat.talks);
+  }
+
   /** The local input level, 0 to 1, even while muted. */
   get microphoneLevel(): number {
     return this.#room.microphoneLevel;
@@ -103,7 +109,7 @@ export class Voice {
 
   /** Whether the user is unmuted, or will be after undeafening. */
   get talks(): boolean {
-    return this.deafened ? this.#unmuteLater : !this.muted && !this.pushing;
+    return this.deafened ? this.#unmuteLater : this.#isOn && !this.pushing;
   }
 
   get hint(): string {
@@ -121,8 +127,8 @@ export class Voice {
   /** Forces mute until the returned function is called. */
   holdBack(): () => void {
     this.pushEnd();
-    if (this.#holds++ === 0) this.#unmuteAfterHold = !this.muted;
-    if (!this.muted) void this.#setMuted(true);
+    if (this.#holds++ === 0) this.#unmuteAfterHold = this.#isOn;
+    this.#mute();
     let released = false;
     return () => {
       if (released) return;
@@ -140,20 +146,11 @@ export class Voice {
   silence(): void {
     this.pushing = this.#unmuteLater = this.#unmuteAfterHold = false;
     if (this.deafened) this.#saveDeafened();
-    if (!this.muted) void this.#setMuted(true);
+    this.#mute();
   }
 
   dismissAbsence(): void {
     this.#absenceSeen = true;
-  }
-
-  /** Saves the mute state for the next join. */
-  saveJoinState(): void {
-    // Calls always start unmuted.
-    if (this.#inCall || this.pushing || this.heldBack || this.#barred) return;
-    const { preferences } = this.#page;
-    if (!this.muted) preferences.joinAs = "talk";
-    else if (preferences.joinAs === "talk") preferences.joinAs = "muted";
   }
 
   async toggleMuted(): Promise<void> {
@@ -171,13 +168,6 @@ export class Voice {
   toggle(what: "mute" | "deafen"): void {
     if (what === "mute") void this.toggleMuted();
     else this.toggleDeafened();
-  }
-
-  /** Takes over a mute or unmute that came after the previous room was left. Deafening carries over by itself. */
-  continueFrom(previous: Voice): void {
-    if (previous.#afterClose.muted === undefined || this.deafened || this.muted !== previous.talks) return;
-    if (previous.talks) void this.toggleMuted();
-    else this.silence();
   }
 
   /** Mutes when the mode needs a key. */
@@ -242,14 +232,14 @@ export class Voice {
       return;
     }
     this.pushEnd();
-    this.#deafen(true, !this.muted);
-    if (!this.muted) void this.#setMuted(true);
+    this.#deafen(true, this.#isOn);
+    this.#mute();
   }
 
   /** Restores the deafened state of an earlier session. `talks` unmutes on undeafen. */
   restoreDeafened(talks: boolean): void {
     this.#deafen(true, talks && !this.#barred && this.#page.preferences.talkMode !== "push");
-    if (!this.muted) void this.#setMuted(true);
+    this.#mute();
   }
 
   /** Switches the microphone or applies new constraints. */
@@ -307,10 +297,14 @@ export class Voice {
     this.#page.memory.deafened = this.deafened ? { user: this.#room.self.user, talks: this.#unmuteLater } : undefined;
   }
 
+  #mute(): void {
+    if (this.#isOn) void this.#setMuted(true);
+  }
+
   async #setMuted(muted: boolean): Promise<void> {
-    this.#mutedLocally = muted;
-    if (this.#stops.length === 0) this.#afterClose.muted = muted;
-    else await this.#page.attempt(this.#room.setMuted(muted));
+    if (this.#stops.length > 0) return this.#page.attempt(this.#seat.setMuted(muted));
+    this.#afterClose.muted = muted;
+    this.onswitching(muted || this.pushing); // the next room would not get the key's release
   }
 
   #deafen(deafened: boolean, unmuteLater = false): void {
@@ -335,15 +329,10 @@ export class Voice {
 
   #onMuted(muted: boolean): void {
     if (muted) this.#page.microphone.rewind(0);
-    if (this.#publishing.now.afterAbsence) {
-      this.#mutedLocally = true;
-      return this.silence();
-    }
-    this.saveJoinState();
-    if (!muted || this.#mutedLocally) return;
+    if (this.#publishing.now.afterAbsence) return this.silence();
+    if (!muted || !this.#seat.mutedByHost) return;
     // A host's mute overrides a held push-to-talk key.
     this.pushing = false;
-    this.#mutedLocally = true;
     if (!this.#room.self.serverMuted) this.#page.toasts.show(this.#page.language.t.room.mutedByHost);
   }
 
@@ -352,7 +341,6 @@ export class Voice {
     if (track) microphone.error = null;
     else if (error) {
       // The client mutes when the microphone is lost.
-      this.#mutedLocally = true;
       this.pushing = this.#unmuteLater = false;
       microphone.lost(error.reason === "missing" ? "none" : error.reason);
       toasts.show(language.t.room.microphoneLost);
