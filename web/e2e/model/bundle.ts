@@ -12,7 +12,7 @@ export interface Mutation {
   readonly by: string;
 }
 
-/** Compiles the app's state and the library for a browser, as one script that defines `openPage`. */
+/** Compiles the app's state, the element's, the hooks and the library for a browser, as one script that defines `openPage`. */
 export async function bundlePages(mutations: readonly Mutation[] = []): Promise<Script> {
   const pending = new Set(mutations);
   const mutate: Plugin = {
@@ -32,6 +32,7 @@ export async function bundlePages(mutations: readonly Mutation[] = []): Promise<
     logLevel: "error",
     publicDir: false,
     plugins: [mutate, svelte({ compilerOptions: { dev: false } })],
+    define: { "process.env.NODE_ENV": '"production"' },
     resolve: { conditions: ["browser", "production", "module"] },
     build: { write: false, minify: false, lib: { entry: "test/model/pages.ts", formats: ["iife"], name: "pages" } },
   })) as [Rolldown.RolldownOutput];

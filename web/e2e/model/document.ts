@@ -132,6 +132,8 @@ export class ModelDocument {
       ...{ MediaStream: FakeMediaStream, RTCRtpReceiver: FakeReceiver, RTCRtpSender: FakeSender },
       HTMLMediaElement: FakeAudio,
       AudioContext: undefined,
+      HTMLIFrameElement: class {},
+      IntersectionObserver: constructor(() => ({ observe: () => {}, disconnect: () => {} })),
       history: { pushState: navigate, replaceState: navigate },
       clockOffset: () => device.clockOffset,
       addEventListener: window.addEventListener.bind(window),
@@ -146,7 +148,7 @@ export class ModelDocument {
         ...{ visibilityState: "visible", hidden: false, hasFocus: () => true, querySelector: () => null },
         createElement: () => {
           FakeAudio.made = [];
-          return new FakeAudio();
+          return Object.assign(new FakeAudio(), { style: {}, setAttribute: () => {} }); // react-dom probes these
         },
         body: { append: () => {} },
       }),

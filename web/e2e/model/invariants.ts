@@ -31,6 +31,7 @@ const list = (users: readonly string[]) => `[${[...new Set(users)].sort().join("
 
 /** The users who get a source from a tab. */
 function receivers(from: Observed, source: Source, all: readonly Observed[]): string[] {
+  if (from.screen.isListener) return []; // the server forwards nothing
   const places = from.live.filter(({ connection }) => connection.sends(source)).map(({ place }) => place);
   return all
     .filter((to) => to.user !== from.user && to.live.some(({ place }) => places.includes(place)))
@@ -39,6 +40,7 @@ function receivers(from: Observed, source: Source, all: readonly Observed[]): st
 
 /** The users who get a source according to a screen. */
 function shown(screen: Screen, source: Source): readonly string[] {
+  if (screen.isListener) return [];
   if (source === "microphone") return screen.whisperTo ?? (screen.muted ? [] : screen.names);
   return screen[source] ? screen.names : [];
 }
@@ -64,14 +66,31 @@ function* ofTab(own: Observed, all: readonly Observed[]): Generator<string> {
   if (tab.overslept && (!screen.muted || screen.camera || screen.screen)) yield "sends again after a long sleep";
 }
 
-/** Returns the violated invariants, and how many users hear each other. All devices must be awake and online. */
-export async function check(world: World): Promise<{ violations: string[]; heard: number }> {
+/** The rules of the voice controller, which a page that uses only the library must keep by itself. */
+function* ofController({ tab, user, screen }: Observed, world: World): Generator<string> {
+  const { kind } = tab.options;
+  if (kind === "library") return;
+  const inCall = screen.room?.startsWith("call:") === true;
+  if (screen.isListener && (!screen.muted || screen.camera || screen.screen))
+    yield "is a listener, and has a source on";
+  if (world.onlyListened.has(user) && tab.document.tracks.some(({ source }) => source === "microphone"))
+    yield "has asked a listener for the microphone";
+  if (inCall && kind !== "element with client" && screen.muted && !tab.mayBeMuted)
+    yield "is silent in a call, although the user has not muted";
+  if (screen.camera && !inCall && !world.choseCamera.has(user)) yield "shows a call's camera to a room";
+}
+
+/** Returns the violated invariants, and the tabs whose microphone is heard. All devices must be awake and online. */
+export async function check(world: World): Promise<{ violations: string[]; heard: Tab[] }> {
   const all = await Promise.all(world.tabs.map(observe));
   const violations = [...world.leaks];
   for (const user of world.users) {
     const rooms = all.filter((own) => own.user === user).flatMap(({ screen }) => screen.room ?? []);
     if (rooms.length > 1) violations.push(`${user} is in voice in ${rooms.sort().join(" and ")}`);
   }
-  for (const own of all) for (const violation of ofTab(own, all)) violations.push(`${own.tab.name} ${violation}`);
-  return { violations, heard: all.flatMap((own) => receivers(own, "microphone", all)).length };
+  for (const own of all)
+    for (const violation of [...ofTab(own, all), ...ofController(own, world)])
+      violations.push(`${own.tab.name} ${violation}`);
+  const heard = all.filter((own) => receivers(own, "microphone", all).length > 0).map(({ tab }) => tab);
+  return { violations, heard };
 }

@@ -4,6 +4,7 @@ export interface Screen {
   readonly room: string | undefined;
   /** The other participants, except those shown as reconnecting. */
   readonly names: readonly string[];
+  readonly isListener: boolean;
   readonly muted: boolean;
   readonly camera: boolean;
   readonly screen: boolean;
@@ -28,8 +29,9 @@ export interface Page {
   screen(): Screen;
   join(room: string): void;
   leave(): void;
-  call(user: string): void;
-  answer(): void;
+  /** `withCamera`: the camera is meant for the call. */
+  call(user: string, withCamera: boolean): void;
+  answer(withCamera: boolean): void;
   hangUp(): void;
   toggleMute(): void;
   toggleDeafen(): void;
@@ -47,7 +49,8 @@ export interface Page {
   mount(): void;
 }
 
-export type PageKind = "app" | "library";
+/** All but `library` use the voice controller. `element with client` is on a page that takes calls through the library. */
+export type PageKind = "app" | "element" | "element with client" | "react" | "library";
 
 /** The global that the bundle of the pages defines. */
 export type OpenPage = (kind: PageKind, token: string, fetchToken: () => Promise<string>) => Page;

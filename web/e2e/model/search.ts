@@ -3,6 +3,7 @@ import type { Script } from "node:vm";
 import fc from "fast-check";
 import type { Server } from "../src/server.ts";
 import { check } from "./invariants.ts";
+import type { PageKind } from "./page.ts";
 import { perform, sequences, type ActionName, type Step } from "./steps.ts";
 import { World } from "./world.ts";
 
@@ -10,14 +11,31 @@ import { World } from "./world.ts";
 const PATIENCE = 20_000;
 /** The same once a failure is known and is being shrunk. The result is then confirmed with `PATIENCE`. */
 const SHRINKING_PATIENCE = 700;
-const MAX_SHRINKING = 240_000;
+/** Milliseconds. */
+const MAX_SHRINKING = 1_000 * Number(process.env["MODEL_SHRINKING"] ?? 240);
+
+const NO_COUNTS = {
+  runs: 0,
+  steps: 0,
+  checks: 0,
+  heard: 0,
+  calls: 0,
+  whispers: 0,
+  messages: 0,
+  listeners: 0,
+  endedWhileAnswered: 0,
+};
 
 export interface SearchOptions {
   readonly seed: number;
   readonly runs: number;
   /** Milliseconds after which no further run starts. */
   readonly duration?: number;
+  /** No further run starts once it holds. What a run reaches depends on timing too. */
+  readonly isEnough?: (reached: Omit<SearchResult, "failure">) => boolean;
   readonly actions?: ActionName[];
+  /** Actions that no run leaves out. */
+  readonly kept?: ActionName[];
   /** Counts only the violations that match. */
   readonly violation?: RegExp;
 }
@@ -26,14 +44,17 @@ export interface SearchResult {
   /** The steps of the shortest failing run, and its violations. */
   readonly failure: { readonly steps: string[]; readonly violations: string[] } | undefined;
   /** What the runs have exercised. */
-  readonly counts: Record<"runs" | "steps" | "checks" | "heard" | "calls" | "whispers" | "messages", number>;
+  readonly counts: Record<keyof typeof NO_COUNTS, number>;
+  /** The kinds of pages whose microphone has reached somebody. */
+  readonly heardKinds: ReadonlySet<PageKind>;
 }
 
 let worlds = 0;
 
 /** Runs generated sequences of steps until one violates an invariant, and shrinks it. */
 export async function search(server: Server, script: Script, options: SearchOptions): Promise<SearchResult> {
-  const counts = { runs: 0, steps: 0, checks: 0, heard: 0, calls: 0, whispers: 0, messages: 0 };
+  const counts = { ...NO_COUNTS };
+  const heardKinds = new Set<PageKind>();
 
   /** Resolves to the violations that outlast `patience`. */
   async function settle(world: World, patience: number): Promise<string[]> {
@@ -43,7 +64,9 @@ export async function search(server: Server, script: Script, options: SearchOpti
       const violations = all.filter((violation) => options.violation?.test(violation) ?? true);
       if (violations.length > 0 && performance.now() < deadline) continue;
       counts.checks++;
-      counts.heard += heard;
+      counts.heard += heard.length;
+      for (const tab of heard) heardKinds.add(tab.options.kind);
+      counts.listeners += world.tabs.filter(({ page }) => page.screen().isListener).length;
       counts.calls += world.tabs.filter(({ page }) => page.screen().room?.startsWith("call:")).length;
       counts.whispers += world.tabs.filter(({ page }) => page.screen().whisperTo?.length).length;
       return violations;
@@ -75,6 +98,7 @@ export async function search(server: Server, script: Script, options: SearchOpti
       counts.runs++;
       counts.steps += steps.length;
       counts.messages += world.arrivals;
+      counts.endedWhileAnswered += world.endedWhileAnswered;
       world.close();
     }
   }
@@ -82,8 +106,9 @@ export async function search(server: Server, script: Script, options: SearchOpti
   let end = performance.now() + (options.duration ?? Infinity);
   let failure: SearchResult["failure"];
   const { counterexample } = await fc.check(
-    fc.asyncProperty(sequences(options.actions), async (sequence) => {
-      if (performance.now() > end) return true;
+    fc.asyncProperty(sequences(options.actions, options.kept), async (sequence) => {
+      const isDone = performance.now() > end || (!failure && options.isEnough?.({ counts, heardKinds }));
+      if (isDone) return true;
       const found = await run(sequence, failure || options.violation ? SHRINKING_PATIENCE : PATIENCE);
       if (found && !failure && !options.violation) console.log("shrinking", found);
       if (found && !failure) end = performance.now() + MAX_SHRINKING;
@@ -94,5 +119,5 @@ export async function search(server: Server, script: Script, options: SearchOpti
   );
   // A race may not repeat. The first failure is then all that is known.
   if (counterexample) failure = (await run(counterexample[0], options.violation ? 2_000 : PATIENCE)) ?? failure;
-  return { failure, counts };
+  return { failure, counts, heardKinds };
 }

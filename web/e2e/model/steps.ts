@@ -1,3 +1,4 @@
+import { setTimeout as delay } from "node:timers/promises";
 import fc from "fast-check";
 import type { Screen } from "./page.ts";
 import type { Tab, World } from "./world.ts";
@@ -10,6 +11,8 @@ interface Action {
   readonly when?: (screen: Screen, tab: Tab) => boolean;
   /** It happens to the user, who touches nothing. */
   readonly passive?: true;
+  /** The user may be muted afterwards, also in a call. */
+  readonly mutes?: true;
   /** `choice` selects among its variants. A string that it returns describes them. */
   readonly run: (tab: Tab, choice: number, world: World) => string | void | Promise<string | void>;
 }
@@ -22,7 +25,21 @@ const otherUser = (tab: Tab, choice: number, { users }: World) =>
   );
 const inVoice = ({ room }: Screen) => room !== undefined;
 const inRoom = ({ room }: Screen) => room !== undefined && !room.startsWith("call:");
-const isLibrary = (_: Screen, tab: Tab) => tab.options.kind === "library";
+const isEmbedded = (_: Screen, tab: Tab) => tab.options.kind !== "app";
+const takesCalls = (_: Screen, tab: Tab) => tab.options.kind !== "element";
+
+function call(tab: Tab, user: string, withCamera: boolean, world: World): void {
+  tab.tookCall = true;
+  world.onlyListened.delete(tab.device.user);
+  tab.page.call(user, withCamera);
+}
+
+function answer(tab: Tab, withCamera: boolean, world: World): void {
+  tab.tookCall = true;
+  tab.overslept = false;
+  world.onlyListened.delete(tab.device.user);
+  tab.page.answer(withCamera);
+}
 
 const ACTIONS = {
   join: {
@@ -36,24 +53,46 @@ const ACTIONS = {
   leave: { weight: 2, when: inRoom, run: ({ page }) => page.leave() },
   call: {
     weight: 5,
+    when: takesCalls,
     run: (tab, choice, world) => {
-      tab.tookCall = true;
-      tab.page.call(otherUser(tab, choice, world));
-      return otherUser(tab, choice, world);
+      call(tab, otherUser(tab, choice, world), choice % 2 === 0, world);
+      return `${otherUser(tab, choice, world)}${choice % 2 === 0 ? " with camera" : ""}`;
     },
   },
   answer: {
     weight: 10,
     when: ({ ringing }) => ringing === "incoming",
-    run: (tab) => {
-      tab.tookCall = true;
-      tab.page.answer();
+    run: (tab, choice, world) => {
+      answer(tab, choice % 2 === 0, world);
+      return choice % 2 === 0 ? "with camera" : "";
+    },
+  },
+  /** The caller hangs up just before the answer reaches the server, or while the callee joins. */
+  hangUpWhileAnswered: {
+    weight: 2,
+    when: takesCalls,
+    run: async (tab, choice, world) => {
+      const user = otherUser(tab, choice, world);
+      call(tab, user, true, world);
+      await world.quiet();
+      const ringing = world.tabs.filter(
+        ({ device, page }) => device.user === user && !device.asleep && page.screen().ringing === "incoming",
+      );
+      if (ringing.length === 0) return user;
+      const callee = pick(ringing, choice >> 1);
+      const after = pick([-1, 0, 1, 3, 10], choice);
+      if (after < 0) tab.page.hangUp();
+      answer(callee, true, world);
+      if (after > 0) await delay(after);
+      if (after >= 0) tab.page.hangUp();
+      world.endedWhileAnswered++;
+      return `${callee.name}, ${after} ms after the answer`;
     },
   },
   hangUp: { weight: 2, when: (screen) => !!screen.ringing || inVoice(screen), run: ({ page }) => page.hangUp() },
-  mute: { weight: 3, when: inVoice, run: ({ page }) => page.toggleMute() },
-  deafen: { weight: 1, when: inVoice, run: ({ page }) => page.toggleDeafen() },
-  pushToTalk: { weight: 2, when: inVoice, run: ({ page }, choice) => page.pushToTalk(choice % 2 === 0) },
+  mute: { weight: 3, mutes: true, when: inVoice, run: ({ page }) => page.toggleMute() },
+  deafen: { weight: 1, mutes: true, when: inVoice, run: ({ page }) => page.toggleDeafen() },
+  pushToTalk: { weight: 2, mutes: true, when: inVoice, run: ({ page }, choice) => page.pushToTalk(choice % 2 === 0) },
   chooseWhisper: {
     weight: 1,
     when: inRoom,
@@ -61,7 +100,8 @@ const ACTIONS = {
   },
   whisper: {
     weight: 4,
-    when: inVoice,
+    mutes: true,
+    when: (screen, tab) => inVoice(screen) && tab.options.kind !== "element",
     run: async ({ page }, choice, world) => {
       const to = choice % 4 > 0 ? pick(page.screen().names, choice) : undefined;
       if (to) page.toggleWhisperTarget(to);
@@ -71,7 +111,14 @@ const ACTIONS = {
     },
   },
   endWhisper: { weight: 2, when: ({ whisperTo }) => !!whisperTo, run: ({ page }) => page.whisperKey(false) },
-  camera: { weight: 2, when: inVoice, run: ({ page }) => page.toggleCamera() },
+  camera: {
+    weight: 2,
+    when: inVoice,
+    run: ({ page, device }, _, world) => {
+      world.choseCamera.add(device.user);
+      page.toggleCamera();
+    },
+  },
   share: { weight: 2, when: inVoice, run: ({ page }) => page.toggleScreen() },
   write: {
     weight: 5,
@@ -88,11 +135,11 @@ const ACTIONS = {
   send: { weight: 1, when: inVoice, run: ({ page }) => page.send() },
   reload: { weight: 3, passive: true, run: (tab) => tab.reload(false) },
   closeTab: { weight: 1, run: (tab) => tab.reload(true) },
-  closeClient: { weight: 3, when: isLibrary, run: ({ page }) => page.unmount() },
+  closeClient: { weight: 3, when: isEmbedded, run: ({ page }) => page.unmount() },
   /** React's StrictMode runs an effect, its cleanup and the effect again. */
   remount: {
     weight: 2,
-    when: isLibrary,
+    when: isEmbedded,
     run: ({ page }, choice, { rooms }) => {
       page.join(pick(rooms, choice));
       page.unmount();
@@ -107,6 +154,21 @@ const ACTIONS = {
       const [from, { user }] = [tab.page.screen().room!, tab.device];
       const room = world.rooms.find((other) => other !== from);
       return world.moderate(from, user, () => ["move", { room, users: [user] }]);
+    },
+  },
+  changeRole: {
+    weight: 3,
+    passive: true,
+    when: inRoom,
+    run: async (tab, _, world) => {
+      const { room, isListener } = tab.page.screen();
+      const role = isListener ? "speaker" : "listener";
+      world.onlyListened.delete(tab.device.user);
+      await world.moderate(room!, tab.device.user, (participant) => [
+        "moderate",
+        { participant, action: "role", role },
+      ]);
+      return role;
     },
   },
   kick: {
@@ -139,6 +201,7 @@ const ACTIONS = {
       world.disconnect(device);
       for (const tab of isLong ? world.tabsOn(device) : []) {
         tab.overslept = inVoice(tab.page.screen()) && !tab.page.screen().ringing;
+        tab.mayBeMuted = true;
         tab.document.expired = true;
       }
       return isLong ? "for hours" : "briefly";
@@ -186,10 +249,10 @@ function stepsOf(actions: readonly ActionName[], maxLength: number): fc.Arbitrar
 
 /**
  * Generates sequences of the given actions. They tend to begin with joins, so that there is an audience. Each leaves out
- * some actions, which makes the others meet more often (Groce et al., "Swarm Testing", 2012).
+ * some actions other than `kept`, which makes the others meet more often (Groce et al., "Swarm Testing", 2012).
  */
-export function sequences(only = Object.keys(ACTIONS) as ActionName[]): fc.Arbitrary<Step[]> {
-  const omitted = fc.noBias(fc.subarray<ActionName>(only.filter((name) => name !== "join" && name !== "answer")));
+export function sequences(only = Object.keys(ACTIONS) as ActionName[], kept: ActionName[] = []): fc.Arbitrary<Step[]> {
+  const omitted = fc.noBias(fc.subarray(only.filter((name) => !["join", "answer", ...kept].includes(name))));
   return fc
     .tuple(stepsOf(["join"], 8), stepsOf(only, 70), omitted)
     .map(([joins, rest, without]) => [...joins, ...rest.filter(({ action }) => !without.includes(action))]);
@@ -202,6 +265,7 @@ export async function perform(world: World, step: Step): Promise<string | undefi
   if (able.length === 0) return undefined;
   const tab = pick(able, step.tab);
   if (!action.passive) tab.overslept = false;
+  if (action.mutes) tab.mayBeMuted = true;
   const detail = await action.run(tab, step.choice, world);
   return `${tab.name}: ${step.action} ${typeof detail === "string" ? detail : ""}`.trim();
 }

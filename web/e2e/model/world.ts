@@ -10,10 +10,13 @@ import type { Addressee, Page, PageKind } from "./page.ts";
 
 /** Each user's devices, and the pages that are open on them. */
 const CAST: Record<string, Record<string, PageKind[]>> = {
-  ada: { laptop: ["app", "app"], phone: ["library"] },
-  ben: { laptop: ["app", "library"], phone: ["app"] },
-  cem: { laptop: ["library"] },
+  ada: { laptop: ["app", "app"], phone: ["react"] },
+  ben: { laptop: ["app", "library"], phone: ["element"] },
+  cem: { laptop: ["react"], phone: ["element with client"] },
+  dee: { laptop: ["app", "element"], phone: ["react"] },
 };
+/** The user whose token has the role `listener`. */
+const LISTENER = "dee";
 
 /** A browser tab, which outlives its page loads. */
 export class Tab {
@@ -22,6 +25,8 @@ export class Tab {
   tookCall = false;
   /** The tab was in voice during a long sleep, and the user has not touched it since. */
   overslept = false;
+  /** The user has done something here that may have muted them, or has slept for long. */
+  mayBeMuted = false;
 
   constructor(
     readonly name: string,
@@ -42,7 +47,7 @@ export class Tab {
   reload(fresh: boolean): void {
     this.document.unload();
     if (fresh) Object.assign(this.options, { storage: new ModelStorage() });
-    if (fresh) this.tookCall = false;
+    if (fresh) this.tookCall = this.mayBeMuted = false;
     this.document = new ModelDocument(this.options);
   }
 }
@@ -59,6 +64,12 @@ export class World {
   readonly leaks: string[] = [];
   /** The number of typed messages that have reached another user. */
   arrivals = 0;
+  /** The number of calls whose caller hung up while they were being answered. */
+  endedWhileAnswered = 0;
+  /** The users who have never been allowed to speak, nor taken a call. */
+  readonly onlyListened = new Set<string>();
+  /** The users who have used the camera's own button. */
+  readonly choseCamera = new Set<string>();
 
   constructor(
     readonly server: Server,
@@ -68,12 +79,14 @@ export class World {
     this.rooms = ["den", "games"].map((room) => `${room}-${run}`);
     for (const [name, devices] of Object.entries(CAST)) {
       const user = `${name}-${run}`;
+      const token = accessToken(user, user, name === LISTENER ? "listener" : "speaker");
       this.users.push(user);
+      if (name === LISTENER) this.onlyListened.add(user);
       for (const [deviceName, kinds] of Object.entries(devices)) {
         const device = new Device(`${name}'s ${deviceName}`, user);
         this.devices.push(device);
         for (const [i, kind] of kinds.entries()) {
-          const [token, location] = [accessToken(user, user), new URL(`http://127.0.0.1:${server.port}`)];
+          const location = new URL(`http://127.0.0.1:${server.port}`);
           const received = (text: string, room: string | undefined) => this.#received(user, text, room);
           const options = { device, kind, script, token, location, storage: new ModelStorage(), received };
           this.tabs.push(new Tab(`${device.name}, tab ${i + 1} (${kind})`, options));

@@ -6,7 +6,7 @@ import { App } from "../../src/state/app.svelte";
 import { BotCommands } from "../../src/state/room/bot-commands.svelte";
 import type { Session } from "../../src/state/room/session.svelte";
 import { parseWhisper } from "../../src/text/whisper-command";
-import { audienceOf } from "./library-page";
+import { audienceOf } from "./room-page";
 
 /** The web app's state without its views. Each action calls what its control calls, and only if that is on screen. */
 export function openApp(token: string): Page {
@@ -42,6 +42,7 @@ export function openApp(token: string): Page {
       return {
         room: session?.roomInfo.name,
         names: (session ? othersIn(session) : []).filter(({ state }) => state === "active").map(({ user }) => user),
+        isListener: session?.roster.listener ?? false,
         muted: session?.voice.muted ?? true,
         camera: Boolean(session?.video.camera),
         screen: Boolean(session?.video.screen),
@@ -58,13 +59,16 @@ export function openApp(token: string): Page {
       void (rooms.tabs.has(room) ? rooms.takeOver(room) : rooms.joinFromList(room, false));
     },
     leave: () => void rooms.requestLeave(),
-    call: (id) => void calls.place({ id, name: id }),
-    answer: () => void (calls.incoming[0] && calls.accept(calls.incoming[0])),
+    call: (id, withCamera) => void calls.place({ id, name: id }, withCamera ? "video" : "audio"),
+    answer: (withCamera) => void (calls.incoming[0] && calls.accept(calls.incoming[0], withCamera)),
     hangUp: () => (calls.current ? calls.hangUp() : calls.cancel()),
     toggleMute: () => void navigation.session?.voice.toggleMuted(),
     toggleDeafen: () => navigation.session?.voice.toggleDeafened(),
     pushToTalk: (held) => (held ? navigation.session?.voice.pushStart() : navigation.session?.voice.pushRelease()),
-    toggleWhisperTarget: (id) => void (navigation.room && navigation.session?.whispers.toggle({ id, name: id })),
+    toggleWhisperTarget(id) {
+      const { session, room } = navigation;
+      if (room && session && !session.roster.listener) void session.whispers.toggle({ id, name: id });
+    },
     whisperKey: (held) => void key(held ? "keydown" : "keyup"),
     toggleCamera: () => void navigation.session?.video.toggleCamera(),
     toggleScreen: () => void navigation.session?.video.toggleScreen(),
