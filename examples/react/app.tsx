@@ -1,16 +1,22 @@
 import type { Call, Participant } from "@hubbub/client";
-import { HubbubProvider, HubbubRoom, useCalls, useClient, useConnection, useIsSpeaking } from "@hubbub/client/react";
-import { useCamera, useMicrophone, useParticipants, useRoom, useRoomValue } from "@hubbub/client/react";
-import { useVideo, useWhispers } from "@hubbub/client/react";
+import { HubbubProvider, HubbubRoom, useCalls, useConnection, useIsSpeaking } from "@hubbub/client/react";
+import { useCamera, useMicrophone, useParticipants, useRoom, useRoomValue, useVideo } from "@hubbub/client/react";
+import { useCameraPreview, useHand, useMediaDevices, useMicrophonePreview, useRole } from "@hubbub/client/react";
+import { useSendWhisper, useVoiceWhispers, useWhispers } from "@hubbub/client/react";
 import { StrictMode, useState } from "react";
 
-export function App({ url, user, readyMade }: { url: string; user: string; readyMade: boolean }) {
+export function App({ url, user, role, readyMade }: { url: string; user: string; role: string; readyMade: boolean }) {
+  const [showsDevices, setShowsDevices] = useState(false);
   const [showsRoom, setShowsRoom] = useState(true);
   const [other, setOther] = useState("");
   return (
     <StrictMode>
-      <HubbubProvider url={url} tokenUrl={`/token?user=${encodeURIComponent(user)}`}>
+      <HubbubProvider url={url} tokenUrl={`/token?${new URLSearchParams({ user, role })}`}>
         <Status />
+        <details onToggle={(event) => setShowsDevices(event.currentTarget.open)}>
+          <summary>Devices</summary>
+          {showsDevices && <Devices />}
+        </details>
         <h2>Lounge</h2>
         <button onClick={() => setShowsRoom(!showsRoom)}>{showsRoom ? "Hide room" : "Show room"}</button>
         {showsRoom && (readyMade ? <ReadyMadeLounge /> : <Lounge />)}
@@ -20,6 +26,7 @@ export function App({ url, user, readyMade }: { url: string; user: string; ready
         </label>
         <Calls other={other} />
         <Whispers other={other} />
+        <VoiceWhispers other={other} />
       </HubbubProvider>
     </StrictMode>
   );
@@ -32,6 +39,35 @@ function Status() {
   );
 }
 
+/** Nobody else receives the previews. Unmounting it closes them. */
+function Devices() {
+  const [microphone, camera] = [useMicrophonePreview(), useCameraPreview()];
+  return (
+    <>
+      <DeviceList kind="microphone" label="Microphone" />
+      <meter aria-label="Input level" value={microphone.level} />
+      <DeviceList kind="speaker" label="Speaker" />
+      <DeviceList kind="camera" label="Camera" />
+      <video ref={camera.ref} width={160} />
+      <p role="alert">{(microphone.error ?? camera.error)?.message}</p>
+    </>
+  );
+}
+
+function DeviceList({ kind, label }: { kind: "microphone" | "speaker" | "camera"; label: string }) {
+  const { devices, selected, select } = useMediaDevices(kind);
+  return (
+    <select aria-label={label} value={selected} onChange={(event) => select(event.target.value)}>
+      <option value="">Default</option>
+      {devices.map(({ id, label }) => (
+        <option key={id} value={id}>
+          {label}
+        </option>
+      ))}
+    </select>
+  );
+}
+
 /** Unmounting it leaves the room. */
 function Lounge() {
   const { room, joining, join, leave, error } = useRoom("lounge");
@@ -39,8 +75,24 @@ function Lounge() {
     <section>
       <button onClick={room || joining ? leave : join}>{room || joining ? "Leave" : "Join"}</button>
       {room && <People />}
+      {room && <Stage />}
       <p role="alert">{error?.message}</p>
     </section>
+  );
+}
+
+function Stage() {
+  const [hand, { role, setRole }] = [useHand(), useRole()];
+  return (
+    <p>
+      {role === "listener" && <button onClick={hand.toggle}>{hand.raised ? "Lower hand" : "Raise hand"}</button>}
+      {role === "host" &&
+        hand.queue.map(({ id, name }) => (
+          <button key={id} onClick={async () => (await setRole(id, "speaker")) && hand.lower(id)}>
+            Let {name} speak
+          </button>
+        ))}
+    </p>
   );
 }
 
@@ -61,7 +113,9 @@ function People() {
   const recording = useRoomValue(["recording"], (room) => room.recording);
   return (
     <>
-      <button onClick={microphone.toggle}>{microphone.enabled ? "Mute" : "Unmute"}</button>
+      <button onClick={microphone.toggle} disabled={microphone.restriction !== undefined}>
+        {microphone.enabled ? "Mute" : "Unmute"}
+      </button>
       <button onClick={camera.toggle}>{camera.enabled ? "Turn off camera" : "Turn on camera"}</button>
       <p role="alert">{(microphone.error ?? camera.error)?.message}</p>
       {recording && <p>This room is being recorded.</p>}
@@ -92,6 +146,7 @@ function Calls({ other }: { other: string }) {
   return (
     <section aria-live="polite">
       <button onClick={active ? hangup : () => call(other)}>{active ? "Hang up" : "Call"}</button>
+      {!active && <button onClick={() => call(other, "video", { camera: true })}>Video call</button>}
       {incoming.map((ringing) => (
         <p key={ringing.id}>
           {ringing.from.name} is calling{botNote(ringing)}. <button onClick={() => answer(ringing)}>Answer</button>
@@ -108,26 +163,36 @@ function Calls({ other }: { other: string }) {
 }
 
 function Whispers({ other }: { other: string }) {
-  const [client, whispers] = [useClient(), useWhispers()];
+  const [whispers, { send, receipt, error }] = [useWhispers(), useSendWhisper()];
   const [text, setText] = useState("");
-  const [outcome, setOutcome] = useState("");
-  const send = async () => {
-    try {
-      setOutcome((await client.whisper(other, text)).status);
-      setText("");
-    } catch (error) {
-      setOutcome((error as Error).message);
-    }
+  const submit = async () => {
+    if (await send(other, text)) setText("");
   };
   return (
-    <form action={send}>
+    <form action={submit}>
       <input aria-label="Message" value={text} onChange={(event) => setText(event.target.value)} />
-      <button>Whisper</button> <output>{outcome}</output>
+      <button>Whisper</button> <output>{error?.message ?? receipt?.status}</output>
       <div role="log">
         {whispers.map(({ id, from, text }) => (
           <p key={id}>{`${from.name}: ${text}`}</p>
         ))}
       </div>
     </form>
+  );
+}
+
+function VoiceWhispers({ other }: { other: string }) {
+  const { setRecipients, reached, press, release, incoming, error } = useVoiceWhispers();
+  return (
+    <section aria-live="polite">
+      <button onClick={() => setRecipients([other])}>Choose for voice whisper</button>
+      <button onPointerDown={press} onPointerUp={release} onPointerLeave={release} onPointerCancel={release}>
+        Hold to whisper to {reached.map(({ name }) => name).join(", ") || "nobody"}
+      </button>
+      {incoming.flatMap(({ id, speakers }) =>
+        speakers.map((speaker) => <p key={id + speaker.id}>{speaker.name} is whispering to you</p>),
+      )}
+      <p role="alert">{error?.message}</p>
+    </section>
   );
 }

@@ -40,6 +40,17 @@ async function open(person: Person, at: Site, path: string, page: string): Promi
   await person.page.goto(at.origin + path);
 }
 
+async function rpc<Result>(method: string, params: object): Promise<Result> {
+  const response = await fetch(`${server.url}/v1/rpc`, {
+    method: "POST",
+    headers: { Authorization: `Basic ${btoa(`${API_KEY.id}:${API_KEY.secret}`)}`, "Content-Type": "application/json" },
+    body: JSON.stringify({ jsonrpc: "2.0", id: 1, method, params }),
+  });
+  const { result, error } = (await response.json()) as { result: Result; error?: object };
+  expect(error).toBeUndefined();
+  return result;
+}
+
 const button = (person: Person, name: string) => person.page.getByRole("button", { name, exact: true });
 const part = (person: Person, name: string) => person.page.locator(`hubbub-room [part~="${name}"]`);
 
@@ -331,6 +342,71 @@ test("a user without a microphone can listen and sees why", async ({ person }) =
   await expect(part(ada, "message")).toContainText("The microphone is blocked");
   await expect(button(ada, "Unmute")).toBeVisible();
   await expectToHear(ada, [ben.tone]);
+});
+
+test("a listener is never asked for the microphone, and a speaker hears while the prompt is open", async ({
+  person,
+  room,
+}) => {
+  const ben = await person("Ben", { origin: server.url });
+  await ben.enter(room);
+  const [lia, sam] = [await person("Lia", { origin: site.origin }), await person("Sam", { origin: site.origin })];
+  const prompts: string[] = [];
+  let allow = () => {};
+  const allowed = new Promise<void>((resolve) => (allow = resolve));
+  for (const [one, role] of [
+    [lia, "listener"],
+    [sam, "speaker"],
+  ] as const) {
+    const element = `<hubbub-room room="${room}" token="${accessToken(one.name, one.name, role)}"></hubbub-room>`;
+    await one.page.exposeFunction("showPrompt", () => {
+      prompts.push(one.name);
+      return allowed;
+    });
+    await open(
+      one,
+      site,
+      `/${role}`,
+      `<!doctype html>${element}<script type="module" src="${EXAMPLE}/hubbub-room.js"></script>`,
+    );
+    await one.page.evaluate(() => {
+      const capture = navigator.mediaDevices.getUserMedia.bind(navigator.mediaDevices);
+      const { showPrompt } = window as unknown as { showPrompt: () => Promise<void> };
+      navigator.mediaDevices.getUserMedia = (wanted) => showPrompt().then(() => capture(wanted));
+    });
+    await button(one, "Join").click();
+    await expectToHear(one, [ben.tone]);
+  }
+  await expect(button(sam, "Unmute")).toBeVisible();
+  expect(prompts).toEqual(["Sam"]);
+  allow();
+  await Promise.all([expectToHear(ben, [sam.tone]), expectToHear(lia, [ben.tone, sam.tone])]);
+});
+
+test("an embedded room follows a host's move, also across a reload", async ({ person, room }) => {
+  const [ada, ben] = [await person("Ada", { origin: site.origin }), await person("Ben", { origin: server.url })];
+  const garden = `${room}-garden`;
+  await rpc("make_room", { name: room });
+  await ben.enter(garden);
+  const element = `<hubbub-room room="${room}" token="${accessToken("moved", "Ada")}"></hubbub-room>`;
+  await open(
+    ada,
+    site,
+    "/moves",
+    `<!doctype html>${element}<script type="module" src="${EXAMPLE}/hubbub-room.js"></script>`,
+  );
+  await button(ada, "Join").click();
+  await expect(button(ada, "Mute")).toBeVisible();
+  const move = async () => (await rpc<{ moved: unknown[] }>("move", { from: room, room: garden })).moved.length;
+  expect(await move(), "without the attribute").toBe(0);
+  await ada.page.locator("hubbub-room").evaluate((shown: HubbubRoom) => {
+    shown.followMoves = shown.exclusive = true;
+  });
+  await expect.poll(move).toBe(1);
+  await expect(part(ada, "message")).toHaveText(`You were moved to ${garden}.`);
+  await expectToHearEachOther(ada, ben);
+  await ada.page.reload();
+  await expectToHearEachOther(ada, ben);
 });
 
 test("a disallowed origin gets no room or frame, and the console shows the flag that allows it", async ({ person }) => {

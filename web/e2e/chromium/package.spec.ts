@@ -189,10 +189,15 @@ test.describe("the React example", () => {
   });
 
   /** A hydration mismatch is a console error, which fails the test. */
-  async function open(create: (name: string, options: PersonOptions) => Promise<Person>, user: string, path = "/") {
+  async function open(
+    create: (name: string, options: PersonOptions) => Promise<Person>,
+    user: string,
+    path = "/",
+    role = "speaker",
+  ) {
     const person = await create(user, { origin });
     person.watch.allow(new RegExp(`^request to another host: \\w+://${new URL(server.url).host}/`));
-    const response = await person.page.goto(`${origin}${path}?user=${user}`);
+    const response = await person.page.goto(`${origin}${path}?user=${user}&role=${role}`);
     expect(await response!.text()).toContain("Connecting…");
     await expect(person.page.getByText(`Signed in as ${user}`)).toBeVisible();
     return person;
@@ -220,6 +225,47 @@ test.describe("the React example", () => {
     await expect(ben.page.getByRole("listitem")).toHaveText([/^ben/]);
     await button(ben, "Leave").click();
     await expect(ben.page.getByRole("listitem")).toHaveCount(0);
+  });
+
+  test("has a stage with a preview, raised hands, voice whispers, and video calls for its listeners", async ({
+    person,
+  }) => {
+    const [host, lia] = [await open(person, "hal", "/", "host"), await open(person, "lia", "/", "listener")];
+    const sam = await open(person, "sam");
+    await host.page.getByText("Devices").click();
+    await expect.poll(() => host.page.getByRole("meter").getAttribute("value").then(Number)).toBeGreaterThan(0);
+    await expect(host.page.getByLabel("Microphone", { exact: true }).getByRole("option")).not.toHaveCount(1);
+    await host.page.getByText("Devices").click();
+    for (const one of [host, lia, sam]) await button(one, "Join").click();
+    await Promise.all([expectToHear(lia, [host.tone, sam.tone]), expectToHear(sam, [host.tone])]);
+
+    await test.step("a voice whisper reaches only its recipient", async () => {
+      await host.page.getByLabel("User").fill("lia");
+      await button(host, "Choose for voice whisper").click();
+      await button(host, "Hold to whisper to lia").hover();
+      await host.page.mouse.down();
+      await expect(lia.page.getByText("hal is whispering to you")).toBeVisible();
+      await Promise.all([expectToHear(lia, [host.tone, sam.tone]), expectToHear(sam, [])]);
+      await host.page.mouse.up();
+      await expectToHear(sam, [host.tone]);
+    });
+
+    await test.step("a listener is heard in a call, whose camera stays there", async () => {
+      await sam.page.getByLabel("User").fill("lia");
+      await button(sam, "Video call").click();
+      await button(lia, "Answer").click();
+      await Promise.all([expectToHearEachOther(lia, sam), expectToSee(lia, [sam.picture])]);
+      await button(sam, "Hang up").click();
+      await button(lia, "Join").click();
+      await expect(button(lia, "Turn on camera")).toBeVisible();
+    });
+
+    await button(lia, "Raise hand").click();
+    await button(host, "Let lia speak").click();
+    await expect(button(lia, "Unmute")).toBeEnabled();
+    await expectToHear(host, []);
+    await button(lia, "Unmute").click();
+    await expectToHear(host, [lia.tone]);
   });
 
   test("encrypts a call, which neither an idle tab nor the room of <HubbubRoom> hears", async ({ person }) => {

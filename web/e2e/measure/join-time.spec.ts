@@ -1,23 +1,57 @@
-import { expectToHear } from "../src/hearing.ts";
+import type { Locator } from "@playwright/test";
+import { expectToHear, expectToHearEachOther } from "../src/hearing.ts";
 import { test } from "../src/fixtures.ts";
+import type { Person } from "../src/person.ts";
 
 const JOINS = 10;
 
-test("time from Join to first audio", async ({ person, room }) => {
-  const [ben, ada] = [await person("Ben"), await person("Ada")];
-  await ben.enter(room);
-  const times: number[] = [];
-  for (let i = 0; i < JOINS; i++) {
-    await ada.open(room);
-    const time = ada.page.evaluate(() => window.instrument.soundAfterClick("[data-testid=join]"));
-    await ada.join();
-    times.push(await time);
-    await expectToHear(ada, [ben.tone]);
-    await ada.get("leave").click();
-  }
+function report(what: string, times: number[]): void {
   times.sort((a, b) => a - b);
   const median = (times[JOINS / 2 - 1]! + times[JOINS / 2]!) / 2;
-  console.log(
-    `join to first audio: median ${median.toFixed(0)} ms of ${JOINS} (${times.map((t) => t.toFixed(0)).join(", ")})`,
-  );
+  console.log(`${what}: median ${median.toFixed(0)} ms of ${JOINS} (${times.map((t) => t.toFixed(0)).join(", ")})`);
+}
+
+/** Joins repeatedly beside a user who talks. `open` shows the Join button. Both pages have the machine's clock. */
+async function measure(name: string, joiner: Person, present: Person, open: () => Promise<Locator>, leave: Locator) {
+  const [hearing, beingHeard]: [number[], number[]] = [[], []];
+  for (let i = 0; i < JOINS; i++) {
+    const join = await open();
+    await expectToHear(present, []);
+    const click = await joiner.page.evaluateHandle(() => {
+      const at = { time: 0 };
+      addEventListener("click", ({ timeStamp }) => (at.time = performance.timeOrigin + timeStamp), { capture: true });
+      return at;
+    });
+    const sounds = [joiner, present].map(({ page }) => page.evaluate(() => window.instrument.nextSound()));
+    await join.click();
+    const [[heard, wasHeard], clicked] = [await Promise.all(sounds), await click.evaluate(({ time }) => time)];
+    hearing.push(heard! - clicked);
+    beingHeard.push(wasHeard! - clicked);
+    await expectToHearEachOther(joiner, present);
+    await leave.click();
+  }
+  report(`${name}, join to first audio`, hearing);
+  report(`${name}, join to being heard`, beingHeard);
+}
+
+test("time from Join to first audio, and to being heard: the app", async ({ person, room }) => {
+  const [ben, ada] = [await person("Ben"), await person("Ada")];
+  await ben.enter(room);
+  const open = async () => {
+    await ada.open(room);
+    await ada.get("lobby-name").fill("Ada");
+    return ada.get("join");
+  };
+  await measure("app", ada, ben, open, ada.get("leave"));
+});
+
+// Unlike the app's lobby, it has no microphone open before the click.
+test("time from Join to first audio, and to being heard: the element", async ({ person, server, room }) => {
+  const [ben, ada] = [await person("Ben"), await person("Ada")];
+  await ben.enter(room);
+  await ada.page.goto(`${server.url}/healthz`);
+  await ada.page.setContent(`<hubbub-room room="${room}" name="Ada"></hubbub-room>`);
+  await ada.page.addScriptTag({ type: "module", url: "/hubbub-room.js" });
+  const button = (name: string) => ada.page.getByRole("button", { name, exact: true });
+  await measure("element", ada, ben, () => Promise.resolve(button("Join")), button("Leave"));
 });

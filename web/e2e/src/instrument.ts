@@ -21,6 +21,8 @@ export interface Instrument {
   stats(): Promise<AudioStats>;
   /** Milliseconds from the next click on an element to the first audio output after it. */
   soundAfterClick(selector: string): Promise<number>;
+  /** Resolves to the Unix time in milliseconds at which audio next plays. */
+  nextSound(): Promise<number>;
 }
 
 /** Audio inbound-rtp and outbound-rtp counters (webrtc-stats), summed over all open connections. */
@@ -301,6 +303,10 @@ function install(options: InstrumentOptions, detect: typeof detectTones): void {
         { capture: true },
       );
     });
+    return (await nextSound()) - performance.timeOrigin - clicked;
+  }
+
+  async function nextSound(): Promise<number> {
     const probes = new Map<MediaStreamTrack, AnalyserNode>();
     const samples = new Float32Array(256);
     for (;;) {
@@ -308,7 +314,7 @@ function install(options: InstrumentOptions, detect: typeof detectTones): void {
         const probe = probes.get(track) ?? analyser(track, samples.length);
         probes.set(track, probe);
         probe.getFloatTimeDomainData(samples);
-        if (samples.some((sample) => Math.abs(sample) > 0.001)) return performance.now() - clicked;
+        if (samples.some((sample) => Math.abs(sample) > 0.001)) return performance.timeOrigin + performance.now();
       }
       await new Promise((resolve) => setTimeout(resolve, 4));
     }
@@ -329,5 +335,6 @@ function install(options: InstrumentOptions, detect: typeof detectTones): void {
     connections,
     stats,
     soundAfterClick,
+    nextSound,
   };
 }
