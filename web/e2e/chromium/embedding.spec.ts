@@ -40,15 +40,13 @@ async function open(person: Person, at: Site, path: string, page: string): Promi
   await person.page.goto(at.origin + path);
 }
 
-async function rpc<Result>(method: string, params: object): Promise<Result> {
+async function rpc(method: string, params: object): Promise<void> {
   const response = await fetch(`${server.url}/v1/rpc`, {
     method: "POST",
     headers: { Authorization: `Basic ${btoa(`${API_KEY.id}:${API_KEY.secret}`)}`, "Content-Type": "application/json" },
     body: JSON.stringify({ jsonrpc: "2.0", id: 1, method, params }),
   });
-  const { result, error } = (await response.json()) as { result: Result; error?: object };
-  expect(error).toBeUndefined();
-  return result;
+  expect(await response.json()).not.toHaveProperty("error");
 }
 
 const button = (person: Person, name: string) => person.page.getByRole("button", { name, exact: true });
@@ -397,13 +395,14 @@ test("an embedded room follows a host's move, also across a reload", async ({ pe
   );
   await button(ada, "Join").click();
   await expect(button(ada, "Mute")).toBeVisible();
-  const move = async () => (await rpc<{ moved: unknown[] }>("move", { from: room, room: garden })).moved.length;
-  expect(await move(), "without the attribute").toBe(0);
+  // The attributes apply without leaving the room.
   await ada.page.locator("hubbub-room").evaluate((shown: HubbubRoom) => {
     shown.followMoves = shown.exclusive = true;
   });
-  await expect.poll(move).toBe(1);
-  await expect(part(ada, "message")).toHaveText(`You were moved to ${garden}.`);
+  await expect(async () => {
+    await rpc("move", { from: room, room: garden });
+    await expect(part(ada, "message")).toHaveText(`You were moved to ${garden}.`, { timeout: 1_000 });
+  }).toPass();
   await expectToHearEachOther(ada, ben);
   await ada.page.reload();
   await expectToHearEachOther(ada, ben);

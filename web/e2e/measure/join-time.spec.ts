@@ -2,6 +2,8 @@ import type { Locator } from "@playwright/test";
 import { expectToHear, expectToHearEachOther } from "../src/hearing.ts";
 import { test } from "../src/fixtures.ts";
 import type { Person } from "../src/person.ts";
+import { Server } from "../src/server.ts";
+import { Site } from "../src/site.ts";
 
 const JOINS = 10;
 
@@ -46,12 +48,19 @@ test("time from Join to first audio, and to being heard: the app", async ({ pers
 });
 
 // Unlike the app's lobby, it has no microphone open before the click.
-test("time from Join to first audio, and to being heard: the element", async ({ person, server, room }) => {
-  const [ben, ada] = [await person("Ben"), await person("Ada")];
-  await ben.enter(room);
-  await ada.page.goto(`${server.url}/healthz`);
-  await ada.page.setContent(`<hubbub-room room="${room}" name="Ada"></hubbub-room>`);
-  await ada.page.addScriptTag({ type: "module", url: "/hubbub-room.js" });
-  const button = (name: string) => ada.page.getByRole("button", { name, exact: true });
-  await measure("element", ada, ben, () => Promise.resolve(button("Join")), button("Leave"));
+test("time from Join to first audio, and to being heard: the element", async ({ person, room }) => {
+  const site = await Site.start();
+  const server = await Server.start({ flags: [`--origin=${site.origin}`] });
+  try {
+    const [ben, ada] = [await person("Ben", { origin: server.url }), await person("Ada", { origin: site.origin })];
+    const script = `<script type="module" src="${server.url}/hubbub-room.js"></script>`;
+    site.pages.set("/", `<!doctype html><hubbub-room room="${room}" name="Ada"></hubbub-room>${script}`);
+    ada.watch.allow(/^request to another host/);
+    await ben.enter(room);
+    await ada.page.goto(site.origin);
+    const button = (name: string) => ada.page.getByRole("button", { name, exact: true });
+    await measure("element", ada, ben, () => Promise.resolve(button("Join")), button("Leave"));
+  } finally {
+    await Promise.all([site.stop(), server.stop()]);
+  }
 });

@@ -32,6 +32,8 @@ export interface Channel {
 export class Device {
   readonly storage = new ModelStorage();
   readonly channels = new Set<Channel>();
+  /** The user has allowed the microphone, so there is no further prompt. */
+  allowsMicrophone = false;
   online = true;
   asleep = false;
   /** Milliseconds by which its clock is ahead, after sleep. */

@@ -103,6 +103,7 @@ export class ModelDocument {
   }
 
   #capture(source: Source): Promise<FakeMediaStream> {
+    if (source === "microphone") this.#device.allowsMicrophone = true;
     return this.#slowly(() => new FakeMediaStream([new DeviceTrack(source, this.tracks)]));
   }
 
@@ -154,7 +155,7 @@ export class ModelDocument {
       }),
       navigator: {
         ...{ languages: ["en"], platform: "Linux", userAgent: "" },
-        permissions: { query: () => Promise.resolve({ state: "granted" }) },
+        permissions: { query: () => Promise.resolve({ state: device.allowsMicrophone ? "granted" : "prompt" }) },
         mediaDevices: Object.assign(new EventTarget(), {
           getUserMedia: ({ video }: MediaStreamConstraints) => this.#capture(video ? "camera" : "microphone"),
           getDisplayMedia: () => this.#capture("screen"),

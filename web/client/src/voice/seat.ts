@@ -106,6 +106,10 @@ export class Seat<R extends SeatRoom> extends Emitter<{ changed: () => void }> {
     return this.#mute.talks;
   }
 
+  get isOpeningMicrophone(): boolean {
+    return this.#openingMicrophone !== undefined;
+  }
+
   get mutedByHost(): boolean {
     return this.#mute.byHost;
   }
@@ -118,7 +122,7 @@ export class Seat<R extends SeatRoom> extends Emitter<{ changed: () => void }> {
   /** Like `entered`, and also waits for the microphone, which takes as long as a permission prompt. */
   async settled(): Promise<void> {
     await this.entered();
-    await this.#until(() => this.#state !== "seated" || !this.#openingMicrophone);
+    await this.#until(() => this.#state !== "seated" || !this.isOpeningMicrophone);
   }
 
   /** The user's mute or unmute. An unmute opens the microphone if need be, and rejects if they may not speak. */

@@ -395,9 +395,7 @@ export class Calls {
   }
 
   #stopCalling(): void {
-    const voice = this.#navigation.session?.voice;
-    // The room does not use the microphone that was opened for the call.
-    if (this.outgoing && voice && !voice.hasMicrophone && !voice.talks) this.#page.microphone.close();
+    if (this.outgoing) this.#navigation.session?.voice.closeUnusedMicrophone();
     this.outgoing = null;
     this.#updateRingtone();
   }

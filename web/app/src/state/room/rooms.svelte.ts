@@ -254,6 +254,7 @@ export class Rooms {
     void this.#navigation.loadSession();
     await this.#whileJoining(async () => {
       this.#connectMeanwhile(name, room).catch(() => {}); // joining reports it
+      if (!listens) void this.#openMicrophoneMeanwhile(room);
       const consent = await consenting;
       if (consent === "declined" || this.#navigation.place !== place) return;
       await this.#join(name, room, {
@@ -264,6 +265,18 @@ export class Rooms {
         mutesIn: (joined) => !preferences.joinsTalking || isUninformed(joined, consent),
       });
     });
+    this.#navigation.session?.voice.closeUnusedMicrophone();
+  }
+
+  /**
+   * The media connection is ready before the join, so a microphone that opens after it would delay a speaker. It opens
+   * early only if that needs no prompt, and the seat closes it for a listener.
+   */
+  async #openMicrophoneMeanwhile(room: string): Promise<void> {
+    const { microphone } = this.#page;
+    if (this.#connection.roleIn(room) === "listener") return;
+    const isAllowed = await microphone.allowed();
+    if (isAllowed && this.joining) await microphone.ready();
   }
 
   /** Connects, which seats the user nowhere, while the room is looked up. */

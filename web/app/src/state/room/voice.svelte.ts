@@ -280,6 +280,12 @@ export class Voice {
     if (track && this.#stops.length > 0) await this.#page.attempt(this.#room.setMicrophone(track));
   }
 
+  /** Closes a microphone that was opened for a call or a room which the user has not entered. */
+  closeUnusedMicrophone(): void {
+    const isUnused = !this.hasMicrophone && !this.#seat.isOpeningMicrophone;
+    if (isUnused && !this.#page.microphone.error) this.#page.microphone.close(); // which would clear the error
+  }
+
   close(): void {
     this.#unmuteAfterHold = false; // a later release must not unmute the next room
     this.endReleaseDelay();
