@@ -1349,10 +1349,13 @@ type Recording struct {
 
 // RemoteControlEvent is the params of the notification remote_control or remote_refused. See [ConnectParams.Remote].
 type RemoteControlEvent struct {
-	// `mute` and `deafen` toggle. Values: "press", "release", "mute", "deafen".
+	// `mute` and `deafen` toggle. Only a participant with the attribute `inputMode` gets `whisper` and `end_whisper`.
+	// Values: "press", "release", "mute", "deafen", "whisper", "end_whisper".
 	Action string `json:"action"`
-	// For `press`: the milliseconds after which the client must release, unless another `press` renews it.
+	// For `press` and `whisper`: the milliseconds after which the client must end it, unless another one renews it.
 	Hold int64 `json:"hold"`
+	// For `mute` and `deafen`: the state that is wanted. A client that has it already should not toggle.
+	On bool `json:"on"`
 }
 
 // Renewal is the result of renew. The updated fields of the connect result.

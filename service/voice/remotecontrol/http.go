@@ -1,7 +1,9 @@
 package remotecontrol
 
 import (
+	"context"
 	"net/http"
+	"net/url"
 	"strconv"
 	"time"
 
@@ -30,11 +32,15 @@ const (
 )
 
 type controlQuery struct {
-	// For `press`: the milliseconds until it ends by itself, 100 to 60,000. Defaults to 2,000.
+	// For `press` and `whisper`: the milliseconds until it ends by itself, 100 to 60,000. Defaults to 2,000.
 	Hold int `json:"hold,omitempty"`
-	// For `press`: when it was sent, in Unix milliseconds of the server's clock, which each response has in `Hubbub-Time`.
-	// A press that arrives over a second later is ignored with 409.
+	// For `press` and `whisper`: when it was sent, in Unix milliseconds of the server's clock, which each response has in
+	// `Hubbub-Time`. One that arrives over a second later is ignored with 409.
 	Sent int64 `json:"sent,omitempty"`
+	// For `set`: the mute state that is wanted.
+	Muted *bool `json:"muted,omitempty"`
+	// For `set`: the deafen state that is wanted.
+	Deafened *bool `json:"deafened,omitempty"`
 }
 
 // Routes returns the HTTP endpoints.
@@ -43,19 +49,21 @@ func (s *Service) Routes() []wire.Route {
 }
 
 // ServeHTTP controls the voice session of a remote-control token's user. The action is `press` or `release` for
-// push-to-talk, or `mute` or `deafen`, which toggle. The response is 409 if the user is not in voice or
-// presses while deafened, and 403 if they may not speak. The action `check` only verifies the token.
+// push-to-talk, `whisper` or `end_whisper` for a voice whisper, `mute` or `deafen`, which toggle, or `set`, which can be
+// repeated. The response is 409 if the user is not in voice or presses while deafened, and 403 if they may not speak. The
+// action `check` changes nothing. The headers `Hubbub-Muted`, `Hubbub-Deafened` and `Hubbub-Input-Mode` have the state
+// before the action.
 func (s *Service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Cache-Control", "no-store")
 	w.Header().Set("Hubbub-Time", strconv.FormatInt(time.Now().UnixMilli(), 10))
-	if err := s.control(r); err != nil {
+	if err := s.control(r, w.Header()); err != nil {
 		wire.WriteError(w, err)
 		return
 	}
 	w.WriteHeader(http.StatusNoContent)
 }
 
-func (s *Service) control(r *http.Request) error {
+func (s *Service) control(r *http.Request, header http.Header) error {
 	if wait := s.rate.Admit(time.Now(), s.cfg.Network(r)); wait > 0 {
 		return wire.RateLimited(wait)
 	}
@@ -71,32 +79,97 @@ func (s *Service) control(r *http.Request) error {
 	}); err != nil {
 		return err
 	}
-	c := command{User: user, Action: r.PathValue("action")}
+	c, query := command{User: user, Action: r.PathValue("action")}, r.URL.Query()
 	switch c.Action {
-	case press:
-		if sent, err := strconv.ParseInt(r.URL.Query().Get("sent"), 10, 64); err == nil &&
-			time.Since(time.UnixMilli(sent)) > maxPressAge {
-			return wire.Conflict("the press took over a second to arrive")
+	case release:
+		return s.release(r.Context(), user).err()
+	case press, whisper:
+		var err error
+		if c.Hold, err = holdOf(query); err != nil {
+			return err
 		}
-		c.Hold = defaultHold
-		if given := r.URL.Query().Get("hold"); given != "" {
-			ms, err := strconv.ParseInt(given, 10, 32)
-			if c.Hold = time.Duration(ms) * time.Millisecond; err != nil || c.Hold < MinHold || c.Hold > MaxHold {
-				return wire.Invalid("hold is %.20q, must be %d to %d ms", given, MinHold.Milliseconds(),
-					MaxHold.Milliseconds())
-			}
-		}
-	case release, mute, deafen:
-	case check:
-		return nil
+	case mute, deafen, set, endWhisper, check:
 	default:
-		return wire.NotFound("no action %.20q: use press, release, mute, deafen or check", c.Action)
+		return wire.NotFound("no action %.20q: use press, release, whisper, end_whisper, mute, deafen, set or check",
+			c.Action)
 	}
-	result := s.route(r.Context(), c)
+	at := s.find(r.Context(), user)
+	at.State.write(header)
+	isWhisper := c.Action == whisper || c.Action == endWhisper
 	switch {
-	case result.Refusal != nil:
-		return result.Refusal
-	case !result.Found:
+	case c.Action == check:
+		return nil
+	case c.Action == set:
+		return s.set(r.Context(), at, user, query)
+	case isWhisper && at.JoinedAt == 0:
+		return outcome{}.err()
+	case isWhisper && (at.State == nil || at.State.InputMode == ""):
+		return wire.Conflict("your client does not support a remote key for voice whispers: reload it")
+	}
+	return s.route(r.Context(), at, c).err()
+}
+
+// holdOf returns the duration of a press, or an error if it is invalid or late.
+func holdOf(query url.Values) (time.Duration, error) {
+	sent, err := strconv.ParseInt(query.Get("sent"), 10, 64)
+	if err == nil && time.Since(time.UnixMilli(sent)) > maxPressAge {
+		return 0, wire.Conflict("the press took over a second to arrive")
+	}
+	given := query.Get("hold")
+	if given == "" {
+		return defaultHold, nil
+	}
+	ms, err := strconv.ParseInt(given, 10, 32)
+	hold := time.Duration(ms) * time.Millisecond
+	if err != nil || hold < MinHold || hold > MaxHold {
+		return 0, wire.Invalid("hold is %.20q, must be %d to %d ms", given, MinHold.Milliseconds(),
+			MaxHold.Milliseconds())
+	}
+	return hold, nil
+}
+
+// set toggles what differs from the wanted state, so clients of every release can obey it.
+func (s *Service) set(ctx context.Context, at location, user string, query url.Values) error {
+	deafened, err := wantedIn(query, "deafened")
+	if err != nil {
+		return err
+	}
+	muted, err := wantedIn(query, "muted")
+	switch {
+	case err != nil:
+		return err
+	case muted == nil && deafened == nil:
+		return wire.Invalid("set needs muted or deafened")
+	case at.JoinedAt == 0:
+		return outcome{}.err()
+	case at.State == nil:
+		return wire.NotFound("the node of your voice session is too old for the action set")
+	case deafened != nil && *deafened != at.State.Deafened:
+		// Deafening changes the mute state too, so that is left to a repetition.
+		return s.route(ctx, at, command{User: user, Action: deafen, On: deafened}).err()
+	case muted != nil && *muted != at.State.Muted:
+		return s.route(ctx, at, command{User: user, Action: mute, On: muted}).err()
+	}
+	return nil
+}
+
+// wantedIn returns nil for a parameter that is absent.
+func wantedIn(query url.Values, name string) (*bool, error) {
+	switch given := query.Get(name); given {
+	case "":
+		return nil, nil
+	case "true", "false":
+		return new(given == "true"), nil
+	default:
+		return nil, wire.Invalid("%s is %.20q, must be true or false", name, given)
+	}
+}
+
+func (o outcome) err() error {
+	switch {
+	case o.Refusal != nil:
+		return o.Refusal
+	case !o.Found:
 		return wire.Conflict("you are not in a voice room or call, or your client does not support remote control")
 	}
 	return nil

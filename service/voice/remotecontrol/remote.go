@@ -34,6 +34,10 @@ const (
 	mute    = "mute"
 	deafen  = "deafen"
 	check   = "check"
+
+	set        = "set"
+	whisper    = "whisper"
+	endWhisper = "end_whisper"
 )
 
 const (
@@ -126,13 +130,16 @@ func New(ctx context.Context, cfg Config) *Service {
 type location struct {
 	Node     node.Process `json:"node"`
 	JoinedAt int64        `json:"joinedAt"` // Unix milliseconds; 0: there is no session
+	// State is nil from a node of v0.2.0, which must get no action that it does not know: its clients would deafen.
+	State *state `json:"state,omitempty"`
 }
 
 // command is an action for a user's voice session. It is sent between nodes as JSON.
 type command struct {
 	User   string        `json:"user"`
 	Action string        `json:"action"`
-	Hold   time.Duration `json:"hold"` // of a press
+	Hold   time.Duration `json:"hold"`         // of a press or a whisper
+	On     *bool         `json:"on,omitempty"` // the state that a toggle is meant to reach
 }
 
 // outcome is the result of a command on one node. It is sent between nodes as JSON.
@@ -145,36 +152,43 @@ type outcome struct {
 func (s *Service) localSession(user string) (found *online.Client, at location) {
 	for _, c := range s.cfg.Hub.Of(user) {
 		if p, err := c.Seat.Participant(); err == nil && c.SupportsRemote && p.JoinedAt.UnixMilli() > at.JoinedAt {
-			found, at = c, location{s.cfg.Hub.Nodes.Self(), p.JoinedAt.UnixMilli()}
+			found, at = c, location{s.cfg.Hub.Nodes.Self(), p.JoinedAt.UnixMilli(), stateOf(p)}
 		}
 	}
 	return found, at
 }
 
-// route delivers a command to one session in the cluster. A release goes to all nodes,
-// since the user may have joined a room elsewhere since the press.
-func (s *Service) route(ctx context.Context, c command) outcome {
-	nodes := s.cfg.Hub.Nodes
-	if c.Action == release {
-		here := s.deliver(c) //nolint:contextcheck // a press expires after its request
-		ctx, cancel := context.WithTimeout(ctx, rpcTimeout)
-		defer cancel()
-		return cmp.Or(append(rpc.CallAll[outcome](ctx, nodes, kindCommand, c), here)...)
-	}
-	_, newest := s.localSession(c.User)
-	finding, cancel := context.WithTimeout(ctx, rpcTimeout)
+// release ends a press on all nodes, since the user may have joined a room elsewhere since.
+func (s *Service) release(ctx context.Context, user string) outcome {
+	c := command{User: user, Action: release}
+	here := s.deliver(c) //nolint:contextcheck // a press expires after its request
+	ctx, cancel := context.WithTimeout(ctx, rpcTimeout)
 	defer cancel()
-	for _, at := range rpc.CallAll[location](finding, nodes, kindFind, c.User) {
+	return cmp.Or(append(rpc.CallAll[outcome](ctx, s.cfg.Hub.Nodes, kindCommand, c), here)...)
+}
+
+// find returns the session in the cluster that the user has joined last.
+func (s *Service) find(ctx context.Context, user string) location {
+	_, newest := s.localSession(user)
+	ctx, cancel := context.WithTimeout(ctx, rpcTimeout)
+	defer cancel()
+	for _, at := range rpc.CallAll[location](ctx, s.cfg.Hub.Nodes, kindFind, user) {
 		if at.JoinedAt > newest.JoinedAt {
 			newest = at
 		}
 	}
-	if newest.JoinedAt == 0 || newest.Node == nodes.Self() {
+	return newest
+}
+
+// route delivers a command to the session at a location.
+func (s *Service) route(ctx context.Context, at location, c command) outcome {
+	nodes := s.cfg.Hub.Nodes
+	if at.JoinedAt == 0 || at.Node == nodes.Self() {
 		return s.deliver(c) //nolint:contextcheck // a press expires after its request
 	}
-	sending, cancel := context.WithTimeout(ctx, rpcTimeout)
+	ctx, cancel := context.WithTimeout(ctx, rpcTimeout)
 	defer cancel()
-	result, err := rpc.Call[outcome](sending, nodes, newest.Node, kindCommand, c)
+	result, err := rpc.Call[outcome](ctx, nodes, at.Node, kindCommand, c)
 	if err != nil {
 		return outcome{Refusal: wire.Unavailable("the node of your voice session did not respond")}
 	}
@@ -182,10 +196,12 @@ func (s *Service) route(ctx context.Context, c command) outcome {
 }
 
 type controlEvent struct {
-	// `mute` and `deafen` toggle.
-	Action string `json:"action" enum:"press,release,mute,deafen"`
-	// For `press`: the milliseconds after which the client must release, unless another `press` renews it.
+	// `mute` and `deafen` toggle. Only a participant with the attribute `inputMode` gets `whisper` and `end_whisper`.
+	Action string `json:"action" enum:"press,release,mute,deafen,whisper,end_whisper"`
+	// For `press` and `whisper`: the milliseconds after which the client must end it, unless another one renews it.
 	Hold int64 `json:"hold,omitempty"`
+	// For `mute` and `deafen`: the state that is wanted. A client that has it already should not toggle.
+	On *bool `json:"on,omitempty"`
 }
 
 // The user's remote control acts. Only clients that connected with `remote` get it.
@@ -198,12 +214,16 @@ const noticeRefused wire.Notice[controlEvent] = "remote_refused"
 func (s *Service) refusal(c *online.Client, p room.Participant, action string) *wire.Error {
 	who := caller.Viewer{Identity: c.Identify(), Network: c.Network}
 	denied, _ := errors.AsType[*wire.Error](s.cfg.Access.Check(who, c.Seat, policy.Speak, caller.Target{}))
+	now := stateOf(p)
 	switch {
-	case action == deafen:
+	case action == deafen || action == endWhisper:
+	case action == whisper: // the client must withhold the microphone from the room in any case
 	case denied != nil:
 		return denied
-	case action == press && p.Attributes["deafened"] == "yes":
+	case action == press && now.Deafened:
 		return wire.Conflict("you cannot speak: you are deafened")
+	case action == press && now.InputMode == pushToTalk && now.Muted:
+		return wire.Conflict("you cannot speak: you are muted")
 	}
 	return nil
 }
@@ -229,8 +249,8 @@ func (s *Service) deliver(c command) outcome {
 	if before != nil && before.client != client { // it ends by its own timer
 		before = nil
 	}
-	if before != nil &&
-		c.Action != deafen { // a press renews it, and after a toggle the microphone is the user's choice
+	// A press renews it, and after a toggle the microphone is the user's choice.
+	if before != nil && (c.Action == press || c.Action == mute) {
 		before.timer.Stop()
 		delete(s.leases, c.User)
 	}
@@ -239,7 +259,7 @@ func (s *Service) deliver(c command) outcome {
 		l.timer = time.AfterFunc(c.Hold, func() { s.cfg.Guard.Run(func() { s.expire(c.User, l) }) })
 		s.leases[c.User] = l
 	}
-	client.Send(online.NoSender, noticeControl.Frame(controlEvent{c.Action, c.Hold.Milliseconds()}))
+	client.Send(online.NoSender, noticeControl.Frame(controlEvent{c.Action, c.Hold.Milliseconds(), c.On}))
 	return outcome{Found: true}
 }
 

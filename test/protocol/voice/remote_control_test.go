@@ -15,13 +15,21 @@ import (
 
 func control(t *testing.T, s *inprocess.Server, token, action string) int {
 	t.Helper()
+	status, _ := controlAndState(t, s, token, action)
+	return status
+}
+
+// controlAndState also returns the reported mute state, deafen state and input mode.
+func controlAndState(t *testing.T, s *inprocess.Server, token, action string) (int, []string) {
+	t.Helper()
 	request, err := http.NewRequest(http.MethodPost, s.URL+"/v1/remote/"+action, http.NoBody)
 	require.NoError(t, err)
 	request.Header.Set("Authorization", "Bearer "+token)
 	response, err := s.HTTP.Do(request)
 	require.NoError(t, err)
 	require.NoError(t, response.Body.Close())
-	return response.StatusCode
+	get := response.Header.Get
+	return response.StatusCode, []string{get("Hubbub-Muted"), get("Hubbub-Deafened"), get("Hubbub-Input-Mode")}
 }
 
 func actions(p *testclient.Person) (all []string) {
@@ -73,6 +81,38 @@ func TestRemoteControlReachesOneSessionAndFailsClosed(t *testing.T) {
 		require.Equal(t, 401, control(t, a, token, "press"))
 		require.Equal(t, 401, control(t, a, token, "check"))
 		require.Empty(t, actions(forgotten))
+	})
+}
+
+func TestRemoteControlSetsAndReportsState(t *testing.T) {
+	inprocess.TestPair(t, scenario.TokensAndGuests, func(t *testing.T, a, b *inprocess.Server) {
+		ada := b.Connect(t, client.ConnectParams{Token: testclient.Token(t, "ada", nil), Remote: true})
+		token, err := ada.MakeRemoteToken(t.Context())
+		require.NoError(t, err)
+		expect := func(action string, status int, state ...string) {
+			t.Helper()
+			got, reported := controlAndState(t, a, token, action)
+			require.Equal(t, status, got, action)
+			require.Equal(t, state, reported, action)
+		}
+		expect("set?muted=true", 409, "", "", "")
+		ada.In("tea")
+		expect("set?muted=yes", 400, "false", "false", "")
+		expect("set", 400, "false", "false", "")
+		expect("whisper", 409, "false", "false", "") // the client would take it for a toggle
+		expect("set?muted=true", 204, "false", "false", "")
+		ada.MustUpdate(client.Change{Muted: new(true)})
+		expect("set?muted=true", 204, "true", "false", "")
+		require.Equal(t, []string{"mute"}, actions(ada))
+
+		ada.MustUpdate(client.Change{Attributes: &map[string]string{"inputMode": "push"}})
+		expect("check", 204, "false", "false", "push")
+		expect("whisper", 204, "false", "false", "push")
+		expect("end_whisper", 204, "false", "false", "push")
+		ada.MustUpdate(client.Change{Attributes: &map[string]string{"inputMode": "push", "talkKeyMuted": "yes"}})
+		expect("press", 409, "true", "false", "push")
+		expect("set?muted=true&deafened=true", 204, "true", "false", "push")
+		require.Equal(t, []string{"mute", "whisper", "end_whisper", "deafen"}, actions(ada))
 	})
 }
 

@@ -11,8 +11,13 @@ export type OwnStateEvents = {
   pushToTalk: (held: boolean) => void;
   /** The user has pressed the remote control while deafened, or while they may not speak. It repeats during a press. */
   refused: () => void;
-  /** The remote control toggles mute or deafen. */
-  toggle: (what: "mute" | "deafen") => void;
+  /** The remote control toggles mute or deafen. With `on`, it wants that state, and repeats this until it has it. */
+  toggle: (what: "mute" | "deafen", on?: boolean) => void;
+  /**
+   * The remote control's key for voice whispers, if the participant has the attribute `inputMode`. After `lost`, the user
+   * may still be whispering, so mute them.
+   */
+  whisperKey: (change: "pressed" | "released" | "lost") => void;
 };
 
 const repeatable = { repeat: true };
@@ -24,6 +29,8 @@ export class OwnState extends Emitter<OwnStateEvents> {
   #idle = false;
   /** Set while the remote control holds push-to-talk. */
   #lease: ReturnType<typeof setTimeout> | undefined;
+  /** The same for the whisper key. */
+  #whisperLease: ReturnType<typeof setTimeout> | undefined;
 
   /** @internal Use `Client.ownState`. */
   constructor(request: RequestFn) {
@@ -90,13 +97,35 @@ export class OwnState extends Emitter<OwnStateEvents> {
     else if (method === "remote_refused") this.emit("refused");
     else if (method !== "remote_control") return false;
     else if (params.action === "press") this.#press(params.hold ?? 0);
-    else if (params.action === "release") this.release();
-    else this.emit("toggle", params.action);
+    else if (params.action === "release") this.#endPress();
+    else if (params.action === "whisper") this.#whisper(params.hold ?? 0);
+    else if (params.action === "end_whisper") this.#endWhisper("released");
+    else if (params.on === undefined) this.emit("toggle", params.action);
+    else this.emit("toggle", params.action, params.on);
     return true;
   }
 
-  /** @internal Ends a remote press. */
+  /** @internal Ends what the remote control holds. */
   release(): void {
+    this.#endWhisper("lost");
+    this.#endPress();
+  }
+
+  #whisper(hold: number): void {
+    const renewal = this.#whisperLease !== undefined;
+    clearTimeout(this.#whisperLease);
+    this.#whisperLease = setTimeout(() => this.#endWhisper("lost"), hold);
+    if (!renewal) this.emit("whisperKey", "pressed");
+  }
+
+  #endWhisper(how: "released" | "lost"): void {
+    if (this.#whisperLease === undefined) return;
+    clearTimeout(this.#whisperLease);
+    this.#whisperLease = undefined;
+    this.emit("whisperKey", how);
+  }
+
+  #endPress(): void {
     if (this.#lease === undefined) return;
     clearTimeout(this.#lease);
     this.#lease = undefined;
@@ -111,7 +140,7 @@ export class OwnState extends Emitter<OwnStateEvents> {
   #press(hold: number): void {
     const renewal = this.#lease !== undefined;
     clearTimeout(this.#lease);
-    this.#lease = setTimeout(() => this.release(), hold);
+    this.#lease = setTimeout(() => this.#endPress(), hold);
     if (!renewal) this.emit("pushToTalk", true);
   }
 }

@@ -19,6 +19,19 @@ test("a remote press lasts while it is renewed, and ends without a release", () 
   expect(held).toEqual([true, false]);
 });
 
+test("the remote whisper key tells a release from a lease that has run out", () => {
+  const state = new OwnState(() => Promise.reject(new Error("unexpected request")));
+  const changes: string[] = [];
+  state.on("whisperKey", (change) => changes.push(change));
+  state.receive("remote_control", { action: "whisper", hold: 2000 });
+  state.receive("remote_control", { action: "release" });
+  state.receive("remote_control", { action: "whisper", hold: 2000 });
+  state.receive("remote_control", { action: "end_whisper" });
+  state.receive("remote_control", { action: "whisper", hold: 2000 });
+  vi.advanceTimersByTime(2000);
+  expect(changes).toEqual(["pressed", "released", "pressed", "lost"]);
+});
+
 test("voices keep their stereo positions, and a newcomer takes a free one", () => {
   const placement = new Placement();
   const room = (...ids: string[]) => new Map(["me", ...ids].map((id) => [id, {}]));

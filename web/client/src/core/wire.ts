@@ -549,13 +549,21 @@ export interface Connection {
 }
 
 export interface ControlEvent {
-  /** `mute` and `deafen` toggle. */
-  readonly action: "press" | "release" | "mute" | "deafen";
   /**
-   * For `press`: the milliseconds after which the client must release, unless another `press`
-   * renews it.
+   * `mute` and `deafen` toggle. Only a participant with the attribute `inputMode` gets `whisper`
+   * and `end_whisper`.
+   */
+  readonly action: "press" | "release" | "mute" | "deafen" | "whisper" | "end_whisper";
+  /**
+   * For `press` and `whisper`: the milliseconds after which the client must end it, unless another
+   * one renews it.
    */
   readonly hold?: number;
+  /**
+   * For `mute` and `deafen`: the state that is wanted. A client that has it already should not
+   * toggle.
+   */
+  readonly on?: boolean;
 }
 
 /** The message history of a persistent room, two users or a group. */
