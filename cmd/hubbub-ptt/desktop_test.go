@@ -35,6 +35,7 @@ func pairAndPlay(t *testing.T, u *user) *window {
 	w.await("overlaps with the key for push to talk")
 	w.choose("for mute", "Left Ctrl + M", x("keydown ctrl keydown m"), x("keyup m keyup ctrl"))
 	w.choose("for deafen", "Mouse 5", x("mousedown 9"), x("mouseup 9"))
+	w.choose("for voice whisper", "F9", x("keydown F9"), x("keyup F9"))
 	w.await("Connected to")
 	opened := u.connections.Load()
 
@@ -44,6 +45,8 @@ func pairAndPlay(t *testing.T, u *user) *window {
 	u.expect("deafen", x("key m key F7 key ctrl mousedown 9"))
 	u.expect("mute", x("mouseup 9 keydown ctrl keydown m"))
 	x("keyup m keyup ctrl")()
+	u.expect("whisper", x("keydown F9"))
+	u.expect("end_whisper", x("keyup F9"))
 	u.MustLeaveRoom()
 	x("keydown F8")()
 	w.await("you are not in a voice room")
@@ -59,7 +62,7 @@ func pairAndPlay(t *testing.T, u *user) *window {
 	x("keyup F8")()
 	toggles := slices.DeleteFunc(
 		u.received(),
-		func(action string) bool { return action == "press" || action == "release" },
+		func(action string) bool { return action != "mute" && action != "deafen" },
 	)
 	assert.Equal(t, []string{"deafen", "mute"}, toggles)
 
@@ -76,6 +79,7 @@ func pairAndPlay(t *testing.T, u *user) *window {
 	w.choose("for push to talk", "Mouse 4", x("mousedown 8"), x("mouseup 8"))
 	w.choose("for mute", "Esc", x("keydown Escape"), x("keyup Escape"))
 	w.choose("for deafen", "Esc", x("keydown Escape"), x("keyup Escape"))
+	w.choose("for voice whisper", "Esc", x("keydown Escape"), x("keyup Escape"))
 	w.await("Push to talk: Mouse 4. Mute: no key. Deafen: no key.")
 	u.expect("press", x("mousedown 8"))
 	u.expect("release", x("mouseup 8"))

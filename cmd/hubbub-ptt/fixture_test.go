@@ -65,6 +65,7 @@ func newUser(t *testing.T, goos string) *user {
 	t.Cleanup(front.Close)
 	u.url, u.Person = front.URL, server.Connect(t, client.ConnectParams{Name: "Ada", Remote: true})
 	u.MustJoin(client.JoinParams{Room: "tea", Muted: true})
+	u.MustUpdate(client.Change{Attributes: &map[string]string{"inputMode": "open"}})
 	return u
 }
 
@@ -75,10 +76,16 @@ func (u *user) newLink() string {
 	return u.url + "/#ptt=" + token
 }
 
-// received returns the actions that the user's client has got.
+// received returns the actions that the user's client has got. It obeys none, so their repetitions are left out.
 func (u *user) received() (actions []string) {
-	for _, e := range testclient.Received[client.RemoteControlEvent](u.Person, "remote_control") {
-		actions = append(actions, e.Action)
+	type event struct {
+		Action string
+		On     *bool
+	}
+	for _, e := range testclient.Received[event](u.Person, "remote_control") {
+		if e.On == nil {
+			actions = append(actions, e.Action)
+		}
 	}
 	return actions
 }

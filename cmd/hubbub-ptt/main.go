@@ -1,5 +1,5 @@
-// Command hubbub-ptt sends a global push-to-talk key, and keys for mute and deafen, to the user's voice session. It runs
-// on the user's computer, with Windows or Linux. See docs/use/push-to-talk.md.
+// Command hubbub-ptt sends a global push-to-talk key, and keys for mute, deafen and voice whispers, to the user's voice
+// session. It runs on the user's computer, with Windows or Linux. See docs/use/push-to-talk.md.
 package main
 
 import (

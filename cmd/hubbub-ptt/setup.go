@@ -63,7 +63,7 @@ func (p *program) askForLink(ctx context.Context) error {
 func (p *program) askForKey(ctx context.Context, action remote.Action, chosen keys.Bindings) error {
 	prompt := "Press the key, combination or mouse button for " + strings.ToLower(label(action))
 	if action == remote.Mute {
-		p.say("Mute is for an open microphone. With push to talk, you are muted between presses anyway.")
+		p.say("With push to talk, mute blocks the talk key until you press it again.")
 	}
 	if action != remote.Press {
 		prompt += ", or Esc for none"
@@ -99,10 +99,14 @@ func (p *program) askForKey(ctx context.Context, action remote.Action, chosen ke
 	}
 }
 
-func actions() []remote.Action { return []remote.Action{remote.Press, remote.Mute, remote.Deafen} }
+func actions() []remote.Action {
+	return []remote.Action{remote.Press, remote.Mute, remote.Deafen, remote.Whisper}
+}
 
 func label(action remote.Action) string {
-	return map[remote.Action]string{remote.Press: "Push to talk", remote.Mute: "Mute", remote.Deafen: "Deafen"}[action]
+	return map[remote.Action]string{
+		remote.Press: "Push to talk", remote.Mute: "Mute", remote.Deafen: "Deafen", remote.Whisper: "Voice whisper",
+	}[action]
 }
 
 // summary lists the keys, and says how to change them.

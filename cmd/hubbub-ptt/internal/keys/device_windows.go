@@ -2,6 +2,7 @@ package keys
 
 import (
 	"fmt"
+	"slices"
 	"unsafe"
 
 	"golang.org/x/sys/windows"
@@ -32,11 +33,18 @@ func (win32) Keys() (all []Key) {
 // Down reads the most significant bit of GetAsyncKeyState, which is 0 where Windows denies access.
 func (w win32) Down(among []Key) (down []Key, _ error) {
 	for _, k := range among {
-		if state, _, _ := w.keyState.Call(uintptr(k)); state&0x8000 != 0 {
+		// Windows reports AltGr as Left Ctrl with Right Alt ("Virtual-Key Codes", and KLLF_ALTGR in kbd.h).
+		isAltGr := k == windows.VK_LCONTROL && !slices.Contains(among, windows.VK_RMENU) && w.isDown(windows.VK_RMENU)
+		if w.isDown(k) && !isAltGr {
 			down = append(down, k)
 		}
 	}
 	return down, nil
+}
+
+func (w win32) isDown(k Key) bool {
+	state, _, _ := w.keyState.Call(uintptr(k))
+	return state&0x8000 != 0
 }
 
 func (w win32) Name(k Key) string {

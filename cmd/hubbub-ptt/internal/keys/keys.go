@@ -28,7 +28,7 @@ type Key uint16
 // Binding is the keys that must all be down.
 type Binding []Key
 
-// Bindings has the keys of press, mute and deafen.
+// Bindings has the keys of press, whisper, mute and deafen.
 type Bindings map[remote.Action]Binding
 
 // Device is the keyboard and the mouse. It stays open until the process ends.
@@ -42,8 +42,10 @@ type Device interface {
 
 // Handler receives what the keys mean. Its methods must be safe for concurrent use, and not block.
 type Handler interface {
-	// Hold reports the state of the push-to-talk key, also if it has not changed.
-	Hold(down bool)
+	// Hold reports the state of the key of remote.Press or remote.Whisper, also if it has not changed.
+	Hold(action remote.Action, down bool)
+	// Lost reports that the state of such a key is no longer known.
+	Lost(action remote.Action)
 	Toggle(remote.Action)
 }
 
@@ -63,14 +65,19 @@ func (b Binding) Name(device Device) string {
 
 // Watch reads the bound keys until ctx ends or the device fails.
 func Watch(ctx context.Context, device Device, bindings Bindings, handler Handler) error {
-	defer handler.Hold(false)
-	stalled := time.AfterFunc(stallTimeout, func() { handler.Hold(false) })
+	lose := func() {
+		handler.Lost(remote.Press)
+		handler.Lost(remote.Whisper)
+	}
+	defer lose()
+	stalled := time.AfterFunc(stallTimeout, lose)
 	defer stalled.Stop()
-	bound := slices.Concat(bindings[remote.Press], bindings[remote.Mute], bindings[remote.Deafen])
+	bound := slices.Concat(bindings[remote.Press], bindings[remote.Whisper], bindings[remote.Mute], bindings[remote.Deafen])
 	before := bound // a key that is down at the start toggles nothing
 	return poll(ctx, device, bound, func(down []Key) bool {
 		stalled.Reset(stallTimeout)
-		handler.Hold(bindings[remote.Press].Within(down))
+		handler.Hold(remote.Whisper, bindings[remote.Whisper].Within(down))
+		handler.Hold(remote.Press, bindings[remote.Press].Within(down))
 		for _, action := range []remote.Action{remote.Mute, remote.Deafen} {
 			if bindings[action].Within(down) && !bindings[action].Within(before) {
 				handler.Toggle(action)

@@ -41,11 +41,15 @@ func (k *keyboard) Down(among []Key) ([]Key, error) {
 	return slices.DeleteFunc(slices.Clone(among), func(key Key) bool { return !slices.Contains(state, key) }), nil
 }
 
-func (k *keyboard) Hold(down bool) {
+func (k *keyboard) Hold(action remote.Action, down bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	k.held = down
+	if action == remote.Press {
+		k.held = down
+	}
 }
+
+func (k *keyboard) Lost(action remote.Action) { k.Hold(action, false) }
 
 func (k *keyboard) Toggle(action remote.Action) {
 	k.mu.Lock()
@@ -93,5 +97,19 @@ func TestCaptureIgnoresKeysThatWereDown(t *testing.T) {
 		chosen, err := Capture(t.Context(), k, func(Binding) {})
 		require.NoError(t, err)
 		assert.Equal(t, Binding{3, 2}, chosen)
+	})
+}
+
+func TestPressWithoutReleaseEnds(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		k := &keyboard{}
+		press := limitKey(k, remote.Press)
+		for range 2 { // the second is a key repeat
+			press.hold(true)
+			time.Sleep(maxPortalPress - time.Second)
+			require.True(t, k.isHeld())
+		}
+		time.Sleep(time.Second)
+		assert.False(t, k.isHeld())
 	})
 }

@@ -41,7 +41,9 @@ type portal struct {
 // WatchPortal is [Watch] for Wayland, where the desktop lets the user choose the keys and reports only those. It calls
 // ready with their names.
 func WatchPortal(ctx context.Context, handler Handler, ready func(names map[remote.Action]string)) error {
-	defer handler.Hold(false)
+	press, whisper := limitKey(handler, remote.Press), limitKey(handler, remote.Whisper)
+	defer press.close()
+	defer whisper.close()
 	// The default handler may reorder signals, and so a press and its release.
 	bus, err := dbus.SessionBusPrivateNoAutoStartup(
 		dbus.WithContext(ctx), dbus.WithSignalHandler(dbus.NewSequentialSignalHandler()))
@@ -76,7 +78,9 @@ func WatchPortal(ctx context.Context, handler Handler, ready func(names map[remo
 		id, _ := signal.Body[1].(string)
 		switch action := remote.Action(id); action {
 		case remote.Press:
-			handler.Hold(activated)
+			press.hold(activated)
+		case remote.Whisper:
+			whisper.hold(activated)
 		case remote.Mute, remote.Deafen:
 			if activated && !down[action] {
 				handler.Toggle(action)
@@ -92,7 +96,7 @@ func unsupported(cause error) error {
 		"Log in with X11, or bind keys to `hubbub remote` in the desktop's settings", cause)
 }
 
-// bind creates a session with the three shortcuts. The desktop may show a dialog.
+// bind creates a session with the shortcuts. The desktop may show a dialog.
 func (p portal) bind() (session dbus.ObjectPath, names map[remote.Action]string, _ error) {
 	// Since 1.21 the portal needs an app ID, which must name a desktop entry. Older ones have no registry, and a newer
 	// one reports the failure in CreateSession.
@@ -109,7 +113,7 @@ func (p portal) bind() (session dbus.ObjectPath, names map[remote.Action]string,
 	}
 	result, err := p.request("BindShortcuts", session, []shortcut{
 		describe(remote.Press, "Push to talk"), describe(remote.Mute, "Toggle mute"),
-		describe(remote.Deafen, "Toggle deafen"),
+		describe(remote.Deafen, "Toggle deafen"), describe(remote.Whisper, "Voice whisper"),
 	}, "", options{})
 	if err != nil {
 		return "", nil, fmt.Errorf("cannot bind the global shortcuts: %w", err)

@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"path"
 	"slices"
+	"strconv"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -30,6 +31,7 @@ type fixture struct {
 	mu                sync.Mutex
 	outcome           error // a protocol error is responded
 	actions, messages []string
+	state             *remote.State // nil for a server that reports none
 }
 
 var (
@@ -41,6 +43,10 @@ func (f *fixture) RoundTrip(r *http.Request) (*http.Response, error) {
 	f.mu.Lock()
 	f.actions = append(f.actions, path.Base(r.URL.Path))
 	outcome, response := f.outcome, httptest.NewRecorder()
+	if f.state != nil {
+		response.Header().Set("Hubbub-Muted", strconv.FormatBool(f.state.Muted))
+		response.Header().Set("Hubbub-Input-Mode", f.state.InputMode)
+	}
 	f.mu.Unlock()
 	switch {
 	case errors.Is(outcome, errSilent):
@@ -60,6 +66,12 @@ func (f *fixture) respond(outcome error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.outcome = outcome
+}
+
+func (f *fixture) show(state remote.State) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.state = &state
 }
 
 // after lets time pass, and returns the requests and messages since the last call.
@@ -99,13 +111,13 @@ func run(t *testing.T, test func(t *testing.T, f *fixture)) {
 func TestPressIsRenewedAndReleased(t *testing.T) {
 	run(t, func(t *testing.T, f *fixture) {
 		assert.Equal(t, []string{"check", "check", "check"}, f.sent(time.Minute))
-		f.Hold(true)
+		f.Hold(remote.Press, true)
 		assert.Equal(t, []string{"press"}, f.sent(renewInterval-1))
 		f.Toggle(remote.Deafen)
 		assert.Equal(t, []string{"deafen", "press", "press"}, f.sent(renewInterval+1))
-		f.Hold(false)
+		f.Hold(remote.Press, false)
 		assert.Equal(t, []string{"release"}, f.sent(5*time.Second))
-		f.Hold(true)
+		f.Hold(remote.Press, true)
 		assert.Equal(t, []string{"press"}, f.sent(0))
 		f.stop()
 		assert.Equal(t, []string{"release"}, f.sent(0))
@@ -115,10 +127,10 @@ func TestPressIsRenewedAndReleased(t *testing.T) {
 
 func TestFailedReleaseIsRepeated(t *testing.T) {
 	run(t, func(t *testing.T, f *fixture) {
-		f.Hold(true)
+		f.Hold(remote.Press, true)
 		f.after(0)
 		f.respond(errRefused)
-		f.Hold(false)
+		f.Hold(remote.Press, false)
 		actions, messages := f.after(0)
 		assert.Equal(t, []string{"release", "release"}, actions)
 		assert.Equal(t, []string{"Reconnecting: cannot reach Hubbub at voice.test: connection refused."}, messages)
@@ -129,31 +141,108 @@ func TestFailedReleaseIsRepeated(t *testing.T) {
 	})
 }
 
-func TestKeysOfAnOutageAreNotSentLater(t *testing.T) {
+func TestMuteKeyOfAnOutageHoldsUntilTheSessionIsMuted(t *testing.T) {
 	run(t, func(t *testing.T, f *fixture) {
-		f.respond(errSilent)
+		f.respond(errRefused)
 		f.Toggle(remote.Mute)
-		assert.Equal(t, []string{"mute"}, f.sent(0))
-		f.respond(nil)
-		f.Toggle(remote.Deafen)
-		f.Hold(true)
+		f.after(10 * time.Minute)
+		f.Toggle(remote.Mute) // it must not unmute later
+		f.Hold(remote.Press, true)
 		f.after(time.Second)
-		f.Hold(false)
-		actions, messages := f.after(time.Minute)
-		assert.Equal(t, []string{"check"}, slices.Compact(actions))
-		require.Len(t, messages, 2)
-		assert.Contains(t, messages[0], "mute key may have had no effect")
-		assert.Contains(t, messages[1], "deafen key may have had no effect")
+		f.Hold(remote.Press, false)
+		f.after(time.Minute)
+
+		f.respond(wire.Conflict("you are not in a voice room")) // the page has yet to reconnect
+		assert.Equal(t, []string{"set"}, slices.Compact(f.sent(time.Minute)))
+		f.respond(nil)
+		f.show(remote.State{})
+		assert.Equal(t, []string{"set", "set"}, f.sent(2*renewInterval))
+		f.show(remote.State{Muted: true})
+		assert.Equal(t, []string{"set", "check"}, slices.Compact(f.sent(time.Minute)))
+	})
+}
+
+func TestOnlyAMuteIsRepeated(t *testing.T) {
+	for name, c := range map[string]struct {
+		before *remote.State
+		want   []string
+	}{
+		"mute":            {&remote.State{}, []string{"mute", "set", "set"}},
+		"unmute":          {&remote.State{Muted: true}, []string{"mute"}},
+		"an older server": {nil, []string{"mute"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			run(t, func(t *testing.T, f *fixture) {
+				if c.before != nil {
+					f.show(*c.before)
+				}
+				f.Toggle(remote.Mute)
+				assert.Equal(t, c.want, f.sent(2*renewInterval))
+			})
+		})
+	}
+}
+
+func TestMuteThatCannotBeAppliedIsReported(t *testing.T) {
+	for name, refusal := range map[string]error{
+		"an older server": wire.NotFound("no action"),
+		"outside voice":   wire.Conflict("you are not in a voice room"),
+	} {
+		t.Run(name, func(t *testing.T) {
+			run(t, func(t *testing.T, f *fixture) {
+				f.respond(errSilent)
+				f.Toggle(remote.Mute)
+				f.after(0)
+				f.respond(refusal)
+				_, messages := f.after(2 * silencePatience)
+				assert.Contains(t, messages, "\aThe mute key may have had no effect.")
+				assert.NotContains(t, f.sent(time.Minute), "set")
+			})
+		})
+	}
+}
+
+func TestPressThatFindsAnOpenMicrophoneWarnsOnce(t *testing.T) {
+	run(t, func(t *testing.T, f *fixture) {
+		tap := func(state remote.State) []string {
+			f.show(state)
+			f.Hold(remote.Press, true)
+			_, messages := f.after(time.Second)
+			f.Hold(remote.Press, false)
+			f.after(time.Second)
+			return messages
+		}
+		assert.Empty(t, tap(remote.State{InputMode: remote.PushToTalk}))
+		assert.Empty(t, tap(remote.State{InputMode: "open", Muted: true}))
+		assert.Len(t, tap(remote.State{InputMode: "open"}), 1)
+		assert.Empty(t, tap(remote.State{InputMode: "open"}))
+	})
+}
+
+func TestWhisperIsRenewedAndEndedOnlyByItsKey(t *testing.T) {
+	run(t, func(t *testing.T, f *fixture) {
+		f.Hold(remote.Whisper, true)
+		assert.Equal(t, []string{"whisper", "whisper"}, f.sent(renewInterval))
+		f.Hold(remote.Whisper, false)
+		assert.Equal(t, []string{"end_whisper"}, f.sent(5*time.Second))
+		f.Hold(remote.Whisper, true)
+		f.after(0)
+		f.Lost(remote.Whisper)
+		assert.NotContains(t, f.sent(time.Minute), "end_whisper")
+		f.Hold(remote.Whisper, true)
+		f.after(0)
+		f.stop()
+		assert.Empty(t, f.sent(0), "the client mutes when it expires")
 	})
 }
 
 func TestOnlyRevocationEndsTheSender(t *testing.T) {
 	run(t, func(t *testing.T, f *fixture) {
 		f.respond(wire.Conflict("you are deafened"))
-		f.Hold(true)
+		f.Hold(remote.Press, true)
 		_, messages := f.after(time.Minute)
 		assert.Equal(t, []string{"Refused: you are deafened."}, messages)
-		f.Hold(false)
+		f.Hold(remote.Press, false)
 		f.respond(wire.Unavailable("database unavailable"))
 		f.after(time.Minute)
 		assert.Empty(t, f.ended)

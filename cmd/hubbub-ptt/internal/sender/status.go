@@ -1,6 +1,10 @@
 package sender
 
-import "hubbub/cmd/internal/remote"
+import (
+	"errors"
+
+	"hubbub/cmd/internal/remote"
+)
 
 // status reports changes of the connection, and each refusal once.
 type status struct {
@@ -8,14 +12,22 @@ type status struct {
 	server    string
 	failures  int // in a row
 	connected bool
+	revoked   bool
 	refusal   string
+	// warnedOpen is set from a press that has found an open microphone until one that has not.
+	warnedOpen bool
 }
 
-func (s *status) update(action remote.Action, refused bool, err error) {
-	if err != nil && !refused {
-		if s.failures++; s.failures == 2 {
+func (s *status) update(action remote.Action, response result) {
+	if errors.Is(response.err, ErrRevoked) {
+		s.revoked = true
+		return
+	}
+	if response.failed() {
+		s.failures++
+		if s.failures == 2 {
 			s.connected = false
-			s.report("Reconnecting: " + err.Error() + ".")
+			s.report("Reconnecting: " + response.err.Error() + ".")
 		}
 		return
 	}
@@ -25,11 +37,23 @@ func (s *status) update(action remote.Action, refused bool, err error) {
 		s.report("Connected to " + s.server + ".")
 	}
 	switch {
-	case action == remote.Release:
-	case refused && err.Error() != s.refusal:
-		s.refusal = err.Error()
+	case action == remote.Release || action == remote.EndWhisper || action == remote.Set:
+	case response.err != nil && response.err.Error() != s.refusal:
+		s.refusal = response.err.Error()
 		s.report("Refused: " + s.refusal + ".")
-	case !refused && action != remote.Check:
+	case response.err == nil && action != remote.Check:
 		s.refusal = ""
 	}
+}
+
+// pressed warns a user who believes that they are heard only while they hold the key.
+func (s *status) pressed(before *remote.State) {
+	if before == nil {
+		return
+	}
+	isOpen := !before.Muted && before.InputMode != "" && before.InputMode != remote.PushToTalk
+	if isOpen && !s.warnedOpen {
+		s.report("\aYour microphone is open without the key. In Hubbub, set Input mode to Push to talk.")
+	}
+	s.warnedOpen = isOpen
 }
