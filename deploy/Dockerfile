@@ -39,10 +39,12 @@ COPY --from=web /src/web/dist/app web/dist/app
 # The version names the commit, if the build context has a complete .git directory.
 RUN git status >/dev/null 2>&1 || go env -w GOFLAGS=-buildvcs=false; \
     CGO_ENABLED=0 go build -trimpath -ldflags='-s -w' -o /hubbub ./cmd/hubbub && mkdir /data
+RUN scripts/package-ptt /downloads "$(cat cmd/hubbub/version.txt)"
 RUN mkdir /doc && cp LICENSE /doc && CGO_ENABLED=0 go run ./packaging/notices >/doc/THIRD-PARTY-NOTICES.txt
 
 FROM gcr.io/distroless/static-debian12:nonroot
 COPY --from=server /hubbub /usr/local/bin/hubbub
+COPY --from=server /downloads /usr/local/share/hubbub/downloads
 COPY --from=server /doc /usr/share/doc/hubbub
 COPY --from=server --chown=nonroot:nonroot /data /data
 ENV HUBBUB_DATA=/data
