@@ -20,6 +20,7 @@ export { canEncrypt, generateRoomKey, isRoomKey } from "./encryption/room-key.js
 export { encryptionRefusalOf, type EncryptionRefusal } from "./core/encryption-refusal.js";
 export type { ChangeKeyOptions, KeyRecipient } from "./encryption/key-change.js";
 export { hasRoomKey, redactRoomKeys, withoutRoomKeys } from "./keylink/find.js";
+export { secretIn, type SecretKind } from "./keylink/secret-links.js";
 export { guardRoomKey } from "./keylink/known-keys.js";
 export { parseRoomLink, type RoomLink } from "./keylink/room-link.js";
 export { HubbubError } from "./core/errors.js";

@@ -66,7 +66,7 @@ export class Session {
   #userChanges = 0;
 
   constructor(url: string, options: ClientOptions, handlers: SessionHandlers, policy = new ReconnectPolicy()) {
-    this.guard = new KeyGuard(options.keyLinks);
+    this.guard = new KeyGuard(options.keyLinks, options.secretLinks);
     this.#url = url;
     this.#options = options;
     this.#handlers = handlers;

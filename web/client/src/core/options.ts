@@ -14,7 +14,7 @@ export type ConnectionState = "idle" | "connecting" | "connected" | "reconnectin
 export interface KeyLinkRequest {
   /** The protocol method, the path of an HTTP request, or `upload` for a file's name. */
   readonly action: string;
-  /** The request's strings that hold a key. */
+  /** The request's strings that hold a key, or a secret. */
   readonly texts: readonly string[];
 }
 
@@ -22,6 +22,8 @@ export interface KeyLinkRequest {
 export type KeyLinkDecision = "send" | "strip" | "cancel";
 
 export type KeyLinkPolicy = "allow" | ((request: KeyLinkRequest) => KeyLinkDecision | Promise<KeyLinkDecision>);
+
+export type SecretLinkPolicy = (request: KeyLinkRequest) => boolean | Promise<boolean>;
 
 export interface ClientOptions {
   /** Server URL, `https://host` or `wss://host/v1/signal`. Defaults to the page's origin. */
@@ -71,6 +73,11 @@ export interface ClientOptions {
    * asks the user. By default it rejects with `key_link`. The encrypted chat of a room is not affected.
    */
   keyLinks?: KeyLinkPolicy;
+  /**
+   * Decides whether a request may go on that holds a text for which `secretIn` finds a secret. If not, it rejects with
+   * `key_link`. By default it is sent. The encrypted chat of a room is not checked.
+   */
+  secretLinks?: SecretLinkPolicy;
   /** Identifies the application in server logs. */
   client?: { name: string; version: string };
 }

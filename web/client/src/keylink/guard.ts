@@ -1,7 +1,8 @@
 /** The check that everything passes on its way to the server. */
 import { HubbubError } from "../core/errors.js";
-import type { KeyLinkPolicy } from "../core/options.js";
+import type { KeyLinkPolicy, SecretLinkPolicy } from "../core/options.js";
 import { hasRoomKey, redactRoomKeys, withoutRoomKeys } from "./find.js";
+import { secretIn } from "./secret-links.js";
 
 /** Values that may be sent although they hold a key. */
 const consented = new WeakSet<object>();
@@ -19,11 +20,13 @@ export function asSent<T extends object>(params: T): T {
   return (replaced.get(params) as T | undefined) ?? params;
 }
 
-/** Applies `ClientOptions.keyLinks`. Whatever bypasses it is refused by the transports, through `keyRefusal`. */
+/** Applies `ClientOptions.keyLinks` and `secretLinks`. A key that bypasses it is refused by the transports, through `keyRefusal`. */
 export class KeyGuard {
   readonly #policy: KeyLinkPolicy | undefined;
+  readonly #secretPolicy: SecretLinkPolicy | undefined;
 
-  constructor(policy?: KeyLinkPolicy) {
+  constructor(policy?: KeyLinkPolicy, secretPolicy?: SecretLinkPolicy) {
+    this.#secretPolicy = secretPolicy;
     this.#policy = policy;
   }
 
@@ -38,10 +41,21 @@ export class KeyGuard {
     return this.#policy === "allow" ? name : withoutRoomKeys(name);
   }
 
-  /** Returns undefined if the value holds no key. Otherwise it resolves with what to send, or rejects with `key_link`. */
+  /** Returns undefined if there is nothing to ask. Otherwise it resolves with what to send, or rejects with `key_link`. */
   review<T extends object>(action: string, value: T): Promise<T> | undefined {
+    const secrets = this.#secretPolicy ? textsWithSecrets(value) : [];
+    if (secrets.length === 0) return this.#reviewKeys(action, value);
+    return this.#confirmSecrets(action, secrets).then(() => this.#reviewKeys(action, value) ?? value);
+  }
+
+  #reviewKeys<T extends object>(action: string, value: T): Promise<T> | undefined {
     const texts = textsWithKeys(value);
     return texts.length === 0 ? undefined : this.#ask(action, value, texts);
+  }
+
+  async #confirmSecrets(action: string, texts: readonly string[]): Promise<void> {
+    if (await this.#secretPolicy?.({ action, texts })) return;
+    throw new HubbubError(0, "key_link", `${action} was cancelled because it holds a secret link`, { cancelled: true });
   }
 
   async #ask<T extends object>(action: string, value: T, texts: readonly string[]): Promise<T> {
@@ -67,10 +81,20 @@ function refusal(action: string): HubbubError {
 }
 
 function textsWithKeys(value: unknown): string[] {
-  if (typeof value === "string") return hasRoomKey(value) ? [value] : [];
+  return textsIn(value).filter((text) => hasRoomKey(text));
+}
+
+/** A request's `token` is the user's own credential, which nobody else gets. */
+function textsWithSecrets(value: object): string[] {
+  const posted = "token" in value ? { ...value, token: undefined } : value;
+  return textsIn(posted).filter((text) => secretIn(text));
+}
+
+function textsIn(value: unknown): string[] {
+  if (typeof value === "string") return [value];
   if (typeof value !== "object" || value === null) return [];
-  if (hasJson(value)) return textsWithKeys(value.toJSON());
-  return (Array.isArray(value) ? value : Object.entries(value).flat()).flatMap(textsWithKeys);
+  if (hasJson(value)) return textsIn(value.toJSON());
+  return (Array.isArray(value) ? value : Object.entries(value).flat()).flatMap(textsIn);
 }
 
 function mapTexts(value: unknown, map: (text: string) => string): unknown {

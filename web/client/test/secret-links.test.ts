@@ -1,0 +1,33 @@
+import { expect, test, vi } from "vitest";
+import { KeyGuard } from "../src/keylink/guard.js";
+import { secretIn } from "../src/keylink/secret-links.js";
+
+const tokenOf = (claims: object) => `e30.${Buffer.from(JSON.stringify(claims)).toString("base64url")}.c2ln`;
+const pairing = "https://voice.example/#ptt=hbr_dS1hZGE.Zk3pQ7xLm9aB2cVt8RhQ";
+const device = "hbd_Zk3pQ7xLm9aB2cVt8RhQZk3pQ7x";
+
+test.each([
+  [`try this: ${pairing}`, "pairing"],
+  [pairing.replace("_", "\\_"), "pairing"],
+  [`https://mail.example/?to=${encodeURIComponent(pairing)}`, "pairing"],
+  [device, "sign_in"],
+  [`https://voice.example/r/tea#token=${tokenOf({ sub: "ada" })}`, "sign_in"],
+  [`https://voice.example/r/tea#token=${tokenOf({ hubbub: { room: "tea" } })}`, undefined],
+  ["https://shop.example/?token=abc.def", undefined],
+  ["tokens begin with hbr_ or hbd_", undefined],
+])("%s holds the secret %s", (text, kind) => {
+  expect(secretIn(text)).toBe(kind);
+});
+
+test("a request with a secret at any depth goes on only with consent", async () => {
+  const request = { room: "tea", poll: { options: ["no", pairing] } };
+  const refuse = vi.fn(() => false);
+  await expect(new KeyGuard(undefined, refuse).review("post", request)).rejects.toMatchObject({ reason: "key_link" });
+  expect(refuse.mock.calls).toEqual([[{ action: "post", texts: [pairing] }]]);
+  await expect(new KeyGuard(undefined, () => true).review("post", request)).resolves.toEqual(request);
+});
+
+test("nothing is asked by default, nor about the user's own credential", () => {
+  expect(new KeyGuard().review("post", { text: pairing })).toBeUndefined();
+  expect(new KeyGuard(undefined, () => false).review("authenticate", { token: device })).toBeUndefined();
+});
