@@ -111,6 +111,11 @@ export class Membership {
     return this.#mute.set(muted);
   }
 
+  /** See `Mute.withhold`. */
+  withhold(withheld: boolean): void {
+    this.#mute.withhold(withheld);
+  }
+
   /** Mutes without waiting for the server. */
   mute(): void {
     if (!this.#mute || this.#left || this.muted) return;

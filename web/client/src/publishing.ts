@@ -16,6 +16,11 @@ export interface Publishing {
   readonly audience: Readonly<Record<Source, readonly User[]>>;
   /** Everything was turned off after a long absence, and nothing is on again. See `ClientOptions.muteAfterAbsence`. */
   readonly afterAbsence: boolean;
+  /**
+   * A phone has muted the microphone of a hidden page. The others see the user as muted, and the user hears a sound.
+   * `muted` stays as it is, and they are heard again once the page is visible.
+   */
+  readonly systemMuted?: boolean;
 }
 
 export interface PublishingFacts extends Omit<Publishing, "audience" | "screenAudioMuted"> {
@@ -44,7 +49,7 @@ export function publishingOf({
       .filter(({ id }) => id !== self.id)
       .map(({ user, name }) => ({ id: user, name })));
   };
-  const audible = !state.muted && !self.serverMuted;
+  const audible = !state.muted && !state.systemMuted && !self.serverMuted;
   const screenAudio = Boolean(state.screen?.getAudioTracks().length);
   const screenAudioMuted = screenAudio && (self.serverMuted === true || (state.muted && !separate));
   const audience = {

@@ -24,6 +24,7 @@ import type {
   WhisperReceipt,
 } from "./core/protocol.js";
 import type { Rejoin, Session } from "./connection/session.js";
+import { Background } from "./media/background.js";
 import { RoomAudio } from "./media/audio.js";
 import { DEFAULT_SLOTS, Spare } from "./media/spare.js";
 import { Gate } from "./encryption/gate.js";
@@ -61,6 +62,8 @@ export class Room extends RoomHosting {
   onwhisper: (whisper: Whisper) => void = () => {};
   /** @internal Called before each mute that the application or an absence causes, also if the user is muted already. */
   onmute: (cause: "application" | "absence") => void = () => {};
+  /** @internal The device's own track, if `microphone` is made from it. */
+  microphoneDevice: () => MediaStreamTrack | null = () => null;
   /** @internal Those who hear the microphone through a voice whisper. */
   whisperAudience: () => readonly User[] = () => [];
   /** @internal */
@@ -80,6 +83,7 @@ export class Room extends RoomHosting {
   readonly #encryption: RoomEncryption | undefined;
   readonly #chat: RoomChat;
   readonly #membership: Membership;
+  #background: Background | undefined;
   #muteCalls = 0;
   /** Undefined until it is read after a change. */
   #publishing: Publishing | undefined;
@@ -214,6 +218,7 @@ export class Room extends RoomHosting {
       );
       room.assertJoined();
       if (track && !room.microphone) room.#membership.mute(); // the track ended while joining
+      if (slotsFor(session, options) > 0 || track) room.#followBackground();
       return room;
     } catch (error) {
       room.close("left");
@@ -230,6 +235,7 @@ export class Room extends RoomHosting {
       muted: this.muted,
       deafened: this.deafened,
       afterAbsence: this.#afterAbsence,
+      systemMuted: this.#background?.systemMuted ?? false,
       self: this.self,
       participants: this.participants,
       separate: this.#session.welcome.separateScreenAudio === true,
@@ -484,6 +490,20 @@ export class Room extends RoomHosting {
     return !this.muted || this.camera !== null || this.screen !== null;
   }
 
+  #followBackground(): void {
+    const background: Background = new Background({
+      device: () => this.microphone && (this.microphoneDevice() ?? this.microphone),
+      isMuted: () => this.muted,
+      changed: () => {
+        this.#membership.withhold(background.systemMuted);
+        this.publishingChanged();
+      },
+      resumePlayback: () => void this.resumePlayback(),
+      returned: (missed) => this.emit("returned", missed),
+    });
+    this.#background = background;
+  }
+
   #createCaptions(): Captions {
     const sealer = this.#encryption?.chat;
     // Captions are speech too, so they stop when encryption stops the media.
@@ -517,6 +537,7 @@ export class Room extends RoomHosting {
 
   #release(): void {
     this.#membership.release();
+    this.#background?.close();
     this.captions.close();
     this.audio.close();
     this.video.close();

@@ -57,6 +57,29 @@ describe("Mute", () => {
     expect(m.muted).toBe(true);
   });
 
+  it("shows a withheld microphone as muted, and keeps the user's choice for afterwards", async () => {
+    const m = mute(false);
+    m.withhold(true);
+    await reply();
+    m.receive(true);
+    await vi.advanceTimersByTimeAsync(10 * delay);
+    expect([m.muted, sent, changes]).toEqual([false, [true], []]);
+    m.withhold(false);
+    await reply();
+    expect(sent).toEqual([true, false]);
+  });
+
+  it("stays muted after a withheld time in which the user has muted", async () => {
+    const m = mute(false);
+    m.withhold(true);
+    await reply();
+    void m.set(true);
+    await reply();
+    m.withhold(false);
+    await vi.advanceTimersByTimeAsync(10 * delay);
+    expect([m.muted, sent.includes(false)]).toEqual([true, false]);
+  });
+
   it("does not flap on late notifications", async () => {
     const m = mute(true);
     const done = m.set(false);

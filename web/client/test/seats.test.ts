@@ -332,7 +332,7 @@ describe("a token", () => {
     const lounge = probe(() => useRoomOnMount("lounge"));
     page.props = { token: tokenOf("ann") };
     await page.show(lounge);
-    expect(lounge.current.error?.code).toBe(401);
+    expect(lounge.current.error).toMatchObject({ code: 401 });
     page.props = { token: tokenOf("ann", 2) };
     await page.show(lounge);
     expect(lounge.current).toMatchObject({ room: { name: "lounge" }, error: undefined });

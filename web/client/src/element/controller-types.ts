@@ -1,5 +1,6 @@
 import type { Client } from "../client.js";
 import type { Participant } from "../core/protocol.js";
+import type { Missed } from "../media/room-options.js";
 import type { Token } from "./credentials.js";
 import type { HubbubRoomEvents } from "./events.js";
 
@@ -25,6 +26,8 @@ export interface ControllerView {
   emit: <K extends keyof HubbubRoomEvents>(type: K, detail: HubbubRoomEvents[K]["detail"]) => void;
   /** Hands a private message to the page, and shows it unless the page does. */
   whispered: (whisper: HubbubRoomEvents["whisper"]["detail"]) => void;
+  /** Shows for a while what did not work while the page was hidden. */
+  returned?: (missed: Missed) => void;
   /** The element is now another user's. */
   userChanged?: () => void;
   /** Announces to screen readers that a participant joined or left. */

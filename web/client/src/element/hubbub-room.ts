@@ -2,6 +2,7 @@ import type { Client } from "../client.js";
 import { recognitionLanguage } from "../captions/language.js";
 import { tokenFrom } from "../connection/token-url.js";
 import { onDevicesChanged } from "../media/microphone.js";
+import type { Missed } from "../media/room-options.js";
 import type { Participant } from "../core/protocol.js";
 import { parseRoomLink } from "../keylink/room-link.js";
 import type { Room } from "../room.js";
@@ -36,6 +37,9 @@ declare global {
 /** HTMLElement is undefined during server-side rendering. */
 const Base = typeof HTMLElement === "undefined" ? (class {} as unknown as typeof HTMLElement) : HTMLElement;
 
+/** Milliseconds for which the element says what did not work while the page was hidden. */
+const MISSED_DURATION = 15_000;
+
 /** Attributes that are properties, too. */
 const NAMES = ["server", "room", "name", "token", "muted", "captions", "exclusive", "unattended"] as const;
 
@@ -60,6 +64,8 @@ export class HubbubRoom extends Base {
   /** Fetches from `token-url`. */
   #fetchToken: Token;
   #client: Client | undefined;
+  #missed: Missed | undefined;
+  #missedTimer: ReturnType<typeof setTimeout> | undefined;
   readonly #controller: RoomController = new RoomController(this, {
     render: () => this.#show(),
     workerFactory: () => HubbubRoom.encryptionWorker,
@@ -73,6 +79,7 @@ export class HubbubRoom extends Base {
       const isOurs = this.dispatchEvent(new CustomEvent("whisper", { detail: whisper, cancelable: true }));
       if (isOurs) this.#panel?.showWhisper(whisper, this.#words);
     },
+    returned: (missed) => this.#showMissed(missed),
     userChanged: () => this.#panel?.clearWhispers(),
     announce: (event, name) =>
       this.#panel?.announce(event === "joined" ? this.#words.cameIn(name) : this.#words.wentOut(name)),
@@ -295,6 +302,13 @@ export class HubbubRoom extends Base {
     return wordsOf(languageOf(this));
   }
 
+  #showMissed(missed: Missed | undefined): void {
+    clearTimeout(this.#missedTimer);
+    if (missed) this.#missedTimer = setTimeout(() => this.#showMissed(undefined), MISSED_DURATION);
+    this.#missed = missed;
+    this.#show();
+  }
+
   #show(): void {
     const { room, notice } = this.#controller;
     this.#panel?.show({
@@ -331,6 +345,7 @@ export class HubbubRoom extends Base {
     if (typeof restriction === "object") return describeRestriction(words, restriction);
     if (microphoneProblem) return words.microphones[microphoneProblem];
     if (room.publishing.afterAbsence) return words.mutedAfterAbsence;
+    if (this.#missed) return words.missed[this.#missed.playback ? "playback" : "microphone"];
     if (mutedForRecording && room.recording) return words.joinedMuted;
     if (mutedForRecording && (room.broadcast || notice.transcribing)) return words.joinedMutedLive;
     if (restriction) return words.restrictions.lifted;

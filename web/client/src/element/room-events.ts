@@ -18,6 +18,7 @@ export function forwardEvents(room: Room, element: ControlledElement, view: Cont
     room.captions.on("change", render),
     room.captions.on("entries", render),
     room.captions.on("caption", (caption) => view.emit("caption", caption)),
+    room.on("returned", (missed) => view.returned?.(missed)),
     room.on("participantJoined", ({ name }) => announce("joined", name)),
     room.on("participantLeft", ({ name }) => announce("left", name)),
     room.on("participants", () => {

@@ -41,6 +41,10 @@ const en = {
   joinedMuted: "You joined muted because this room is being recorded.",
   joinedMutedLive: "You joined muted because this room is being broadcast or transcribed.",
   mutedAfterAbsence: "You were muted because you were disconnected for a while.",
+  missed: {
+    microphone: "Nobody heard you while this page was in the background. Keep it on screen to talk.",
+    playback: "Your browser paused this page in the background, so you may have missed something.",
+  },
   movedTo: (room: string) => `You were moved to ${room}.`,
   whispers: "Private messages",
   whisperMark: " (private): ",
@@ -150,6 +154,10 @@ const zh: Words = {
   joinedMuted: "此房间正在录制，您已静音加入。",
   joinedMutedLive: "此房间正在对外直播或转写，您已静音加入。",
   mutedAfterAbsence: "连接中断了一段时间，已为您静音。",
+  missed: {
+    microphone: "页面在后台期间，其他人听不到您的声音。发言时请让页面保持在屏幕上。",
+    playback: "浏览器在后台暂停了此页面，您可能错过了一些内容。",
+  },
   movedTo: (room) => `您已被移至 ${room}。`,
   whispers: "私聊消息",
   whisperMark: "（私聊）：",

@@ -10,6 +10,7 @@ import type { Answered, MediaHandlers, Prepared } from "./media-handlers.js";
 import { Monitor } from "./monitor.js";
 import { Outgoing } from "./outgoing.js";
 import { Peer, type Offer } from "./peer.js";
+import { isAndroid } from "./platform.js";
 import { Playback, type Listening } from "./playback.js";
 import type { NegotiateResult, Slot, Source } from "../core/protocol.js";
 import { assess, readCounters, type Counters } from "./quality.js";
@@ -243,6 +244,10 @@ export class Media {
 
   /** Sets a source's track for this and all later connections. */
   async setTrack(source: Source, track: MediaStreamTrack | null): Promise<void> {
+    const opensMicrophone = source === "microphone" && track !== null && !this.#outgoing.tracks.microphone;
+    // Chromium for Android treats an output as a call's, with echo cancellation and its volume keys, only if a microphone
+    // is open when it starts (`MakeLowLatencyOutputStream` in audio_manager_android.cc).
+    if (opensMicrophone && isAndroid()) this.#playback?.reopen();
     this.#outgoing.tracks[source] = track;
     await this.#outgoing.send([source]);
   }

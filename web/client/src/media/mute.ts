@@ -13,6 +13,8 @@ export interface MuteHandlers {
 export class Mute {
   readonly #handlers: MuteHandlers;
   #muted: boolean;
+  /** The server is told that the user is muted, although they have not muted. */
+  #withheld = false;
   #atServer: boolean;
   #sending: Promise<void> | undefined;
   #settling: ReturnType<typeof setTimeout> | undefined;
@@ -38,6 +40,12 @@ export class Mute {
     return this.#sync();
   }
 
+  /** Shows the user to the others as muted, while their microphone delivers nothing. */
+  withhold(withheld: boolean): void {
+    this.#withheld = withheld;
+    if (!this.#muted) this.#sync().catch(() => undefined); // retried on the next notification
+  }
+
   /** Applies the state from the server's roster. */
   receive(muted: boolean): void {
     this.#atServer = muted;
@@ -47,6 +55,10 @@ export class Mute {
   close(): void {
     this.#closed = true;
     clearTimeout(this.#settling);
+  }
+
+  get #reported(): boolean {
+    return this.#muted || this.#withheld;
   }
 
   #sync(): Promise<void> {
@@ -66,13 +78,13 @@ export class Mute {
   }
 
   async #send(): Promise<void> {
-    for (let sent: boolean | undefined; sent !== this.#muted;) {
-      sent = this.#muted;
+    for (let sent: boolean | undefined; sent !== this.#reported;) {
+      sent = this.#reported;
       try {
         await this.#handlers.send(sent);
         this.#atServer = sent;
       } catch (error) {
-        if (sent !== this.#muted) continue;
+        if (sent !== this.#reported) continue;
         if (!sent) this.#adopt();
         throw error;
       }
@@ -80,7 +92,7 @@ export class Mute {
   }
 
   #reconcile(): void {
-    if (this.#atServer === this.#muted) return;
+    if (this.#atServer === this.#reported) return;
     if (this.#atServer) this.#adopt();
     else this.#sync().catch(() => undefined); // retried on the next notification
   }

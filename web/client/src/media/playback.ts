@@ -1,4 +1,5 @@
 import { Amplifier } from "./amplifier.js";
+import { isIOS } from "./platform.js";
 import { isVolumeLocked, keepInDocument, prepareElements, takeElement } from "./audio-element.js";
 
 /** Playback settings, which outlive a connection. */
@@ -27,6 +28,7 @@ export class Playback {
   /** Created when it is first needed. */
   #amplifier: Amplifier | undefined;
   #audible = false;
+  #isReopened = false;
   readonly #volumeLocked = isVolumeLocked();
   readonly #onGesture = () => void this.applySpeaker().catch(() => undefined);
 
@@ -87,8 +89,17 @@ export class Playback {
   /** Rejects if the device is not permitted or no longer exists. What needs a gesture is applied in the next one. */
   async applySpeaker(): Promise<void> {
     prepareElements(this.#listening.speaker);
+    if (isIOS()) this.apply();
     const { output } = this.#amplifier ?? {};
     await Promise.all([...this.#elements.values(), ...(output ? [output] : [])].map((element) => this.#route(element)));
+  }
+
+  /** Moves the audio to a new output stream. The elements' own is shared, and stays open for as long as any plays. */
+  reopen(): void {
+    this.#amplifier?.close();
+    this.#amplifier = undefined;
+    this.#isReopened = true;
+    this.apply();
   }
 
   /** Resumes paused elements. Call it in a user gesture when `blocked`. */
@@ -118,7 +129,9 @@ export class Playback {
   #amplify(mid: string, volume: number): boolean {
     const track = this.#tracks.get(mid)!;
     const pan = this.#pans.get(mid) ?? 0;
-    const plain = pan === 0 && (this.#volumeLocked ? volume === 1 : volume <= 1);
+    // On iOS, remote tracks stay on the previous output after `setSinkId` (WebKit bug 320087).
+    const needsOwnOutput = this.#isReopened || (this.#listening.speaker !== "" && isIOS());
+    const plain = !needsOwnOutput && pan === 0 && (this.#volumeLocked ? volume === 1 : volume <= 1);
     if (volume === 0 || plain || typeof AudioContext === "undefined") {
       this.#amplifier?.drop(track);
       return false;

@@ -121,6 +121,14 @@ export interface HistoryOptions {
   limit?: number;
 }
 
+/** What did not work while the page was hidden. */
+export interface Missed {
+  /** The user was unmuted, and nobody heard them. See `Publishing.systemMuted`. */
+  readonly microphone: boolean;
+  /** The browser froze the page, so the user did not hear the room. */
+  readonly playback: boolean;
+}
+
 /** What `room.left` says: a `LeaveReason`, or why the client ended. */
 export type RoomLeftReason = LeaveReason | Ended["reason"] | "closed";
 
@@ -170,6 +178,8 @@ export type RoomEvents = {
   /** `Room.publishing` may have changed. It precedes the event of the change itself, such as `muted`. */
   publishing: () => void;
   quality: (quality: ConnectionQuality) => void;
+  /** The page is visible again, and something did not work meanwhile. Tell the user. */
+  returned: (missed: Missed) => void;
   /** The room's final event. `why` is set unless the user or the application has left it. */
   left: (reason: RoomLeftReason, why?: Ended) => void;
 };

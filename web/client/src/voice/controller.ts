@@ -190,8 +190,9 @@ export class VoiceController<R extends SeatRoom> extends Emitter<{ changed: () =
     void this.#call?.hangUp();
     const requestedAt = Date.now();
     const join = (call: Call) => {
+      const title = () => (call.from.id === this.#client.user?.id ? call.to : call.from).name;
       const video = call.media === "video" ? { video: 2 } : {};
-      const seat = this.#newSeat(call.room, { ...video, requestedAt, ...request(call) }, "call");
+      const seat = this.#newSeat(call.room, { ...video, requestedAt, title, ...request(call) }, "call");
       return this.#begin({ seat }).seat;
     };
     const own = new OwnCall(state, { client: this.#client, join });

@@ -4,6 +4,7 @@ import { HubbubError } from "../core/errors.js";
 import { omit } from "../core/omit.js";
 import type { JoinOptions } from "../media/room-options.js";
 import { startsMuted, type MuteMemory } from "./kept-mute.js";
+import { showOnLockScreen } from "./lock-screen.js";
 import { assertUnrestricted, restrictionOf } from "./restriction.js";
 import { SeatMute } from "./seat-mute.js";
 import type { Departure, Devices, Failure, SeatClient, SeatOptions, SeatRoom } from "./types.js";
@@ -20,6 +21,7 @@ const NOT_FOR_THE_CLIENT = [
   "waitsForServer",
   "mutesIn",
   "seated",
+  "title",
 ] as const;
 
 /** A seat's states, in their order. Only `waiting` leads back. */
@@ -46,6 +48,8 @@ export interface SeatRequest<R extends SeatRoom> extends SeatOptions {
   readonly waitsForServer?: boolean;
   /** Whether the user must begin muted in this room. It is called before anything is sent. */
   readonly mutesIn?: (room: R) => boolean;
+  /** What a phone's lock screen shows. By default, it is the room's name. */
+  readonly title?: (room: R) => string;
   /** Called when the seat becomes `seated`, before anything is heard or the camera is opened. */
   readonly seated?: (seat: Seat<R>, room: R) => void;
 }
@@ -295,6 +299,7 @@ export class Seat<R extends SeatRoom> extends Emitter<{ changed: () => void }> {
     if (this.#mute.talks && this.request.mutesIn?.(room)) this.#mute.silence();
     this.#mute.resume();
     this.#state = "seated";
+    this.#showOnLockScreen(room);
     this.request.seated?.(this, room);
     if (this.state === "closed") return;
     this.emit("changed");
@@ -306,6 +311,15 @@ export class Seat<R extends SeatRoom> extends Emitter<{ changed: () => void }> {
       this.cameraError = error;
       this.emit("changed");
     });
+  }
+
+  #showOnLockScreen(room: R): void {
+    const stop = showOnLockScreen(room, {
+      title: this.request.title?.(room) ?? room.name,
+      setMuted: (muted) => void this.setMuted(muted).catch(() => undefined), // the button keeps showing the real state
+      hangUp: () => void this.leave(),
+    });
+    this.#stops.push(stop);
   }
 
   #departed(departure: Departure): void {
