@@ -15,6 +15,7 @@
   import { oidcResult } from "./state/app/oidc-result.svelte";
   import { followDraftOwner } from "./state/home/draft-owner.svelte";
   import { aboveKeyboard } from "./ui/above-keyboard";
+  import SoundsBlocked from "./ui/SoundsBlocked.svelte";
   import ToastList from "./ui/ToastList.svelte";
   import LoadingScreen from "./ui/LoadingScreen.svelte";
   import { actionOf } from "./ui/shortcuts";
@@ -128,6 +129,8 @@
 {#if GlobalDialogs}<GlobalDialogs />{/if}
 
 <PendingConfirmation />
+
+{#if !navigation.session?.transport.playbackBlocked}<SoundsBlocked />{/if}
 
 {#if voice}<voice.MiniPlayer />{/if}
 

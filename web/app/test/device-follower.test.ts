@@ -95,6 +95,18 @@ beforeEach(async () => {
 });
 afterEach(() => session.close());
 
+test.each([
+  ["granted", "headset"],
+  ["prompt", null],
+])("a microphone that ends during sleep, with the permission %s, becomes %s", async (state, reopened) => {
+  Object.assign(navigator, { permissions: { query: () => Promise.resolve({ state }) } });
+  await follower.probe();
+  vi.setSystemTime(Date.now() + 3_600_000);
+  opened[0]!.end();
+  await vi.advanceTimersByTimeAsync(10_000);
+  expect(sent()).toBe(reopened);
+});
+
 test.each([false, true])("the default replaces a headset until it returns, and muted stays %s", async (muted) => {
   if (muted) await session.voice.toggleMuted();
   const changes = vi.fn();

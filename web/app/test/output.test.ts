@@ -69,6 +69,33 @@ test("sounds that could not start are not played at the next gesture", async () 
   expect(schedule).not.toHaveBeenCalled();
 });
 
+test("the latest alert of each kind waits for a click, and the page can ask for one", async () => {
+  const [earlier, ring, chime] = [vi.fn(), vi.fn(), vi.fn()];
+  void output.alert("ring", earlier);
+  void output.alert("recording", chime);
+  await vi.advanceTimersByTimeAsync(60_000);
+  void output.alert("ring", ring);
+  expect(output.isBlocked).toBe(true);
+  await click();
+  expect([earlier, ring, chime].map(({ mock }) => mock.calls.length)).toEqual([0, 1, 1]);
+  expect(output.isBlocked).toBe(false);
+});
+
+test("an alert plays without a click where the browser allows it", async () => {
+  const ring = vi.fn();
+  inGesture = true; // as with a granted microphone, or a site that the user visits often
+  const played = output.alert("ring", ring);
+  inGesture = false;
+  await played;
+  expect([ring.mock.calls.length, output.isBlocked]).toEqual([1, false]);
+});
+
+test("on Android, a click opens no output before the microphone", async () => {
+  vi.stubGlobal("navigator", { userAgent: "Mozilla/5.0 (Linux; Android 10; K)" });
+  await click();
+  expect(made).toEqual([]);
+});
+
 test("an element follows the device, at the latest in the next gesture", async () => {
   const element = Object.assign(new EventTarget(), {
     sinkId: "",

@@ -54,6 +54,36 @@ test("a remote key has the release delay too", () => {
   expect(room.muted).toBe(true);
 });
 
+test("a remote mute blocks every talk key until it is lifted, however often it is repeated", () => {
+  page.preferences.talkMode = "push";
+  const { voice } = session;
+  voice.pushRemotely(true);
+  voice.toggle("mute", true);
+  voice.toggle("mute", true);
+  expect(room.muted).toBe(true);
+  voice.pushStart();
+  voice.pushRemotely(true);
+  expect([room.muted, voice.talkKeyMuted]).toEqual([true, true]);
+  voice.toggle("mute", false);
+  voice.toggle("mute", false);
+  expect([room.muted, voice.talkKeyMuted]).toEqual([true, false]);
+  voice.pushStart();
+  expect(room.muted).toBe(false);
+});
+
+test("a repeated remote deafen does not undeafen", () => {
+  session.voice.toggle("deafen", true);
+  session.voice.toggle("deafen", true);
+  expect(session.voice.deafened).toBe(true);
+});
+
+test("a remote press warns when the microphone is open anyway", async () => {
+  page.preferences.talkMode = "open";
+  await room.setMuted(false);
+  session.voice.pushRemotely(true);
+  expect(page.toasts.list.map(({ text }) => text)).toEqual([expect.stringContaining("open without the talk key")]);
+});
+
 test("only a remote press rewinds the microphone, by the shortest recent round trip", () => {
   const rewind = vi.spyOn(page.microphone, "rewind");
   for (const roundTrip of [40, 120, 100, 900, undefined, 110, 130])

@@ -1,5 +1,5 @@
-import { expect, test } from "vitest";
-import { renewsToken } from "../src/text/access-token";
+import { expect, test, vi } from "vitest";
+import { hideInvitation, renewsToken, takeToken } from "../src/text/access-token";
 import { takeTokenForRoom } from "../src/text/room-token";
 
 const tokenOf = (claims: object) => `a.${btoa(JSON.stringify(claims))}.c`;
@@ -15,6 +15,28 @@ test.each([
   const url = new URL(path, "http://localhost") as unknown as Location;
   const storage = { getItem: () => token } as unknown as Storage;
   expect(takeTokenForRoom(resumed, url, storage)).toBe(used ? token : undefined);
+});
+
+const CHROME = "Mozilla/5.0 (Linux; Android 10; K) Chrome/140.0.0.0 Mobile Safari/537.36";
+const WEB_VIEW = "Mozilla/5.0 (Linux; Android 10; K; wv) Version/4.0 Chrome/140.0.0.0 Mobile Safari/537.36";
+const IN_IOS_APP = "Mozilla/5.0 (iPhone; CPU iPhone OS 18_0 like Mac OS X) AppleWebKit/605.1.15 Mobile/15E148";
+
+test.each([
+  ["a computer", "Mozilla/5.0 (Windows NT 10.0)", invitation, [false, false]],
+  ["a phone's browser", CHROME, invitation, [true, false]],
+  ["an Android app", WEB_VIEW, invitation, [true, true]],
+  ["an iOS app", IN_IOS_APP, invitation, [true, true]],
+  ["an app, with a user's own token", WEB_VIEW, tokenOf({ sub: "ada" }), [false, false]],
+])("in %s, the address keeps the token before and after the microphone works", (_, userAgent, token, kept) => {
+  const url = new URL(`/r/vault#token=${encodeURIComponent(token)}`, "http://localhost") as unknown as Location;
+  const stored = new Map<string, string>();
+  vi.stubGlobal("navigator", { userAgent });
+  vi.stubGlobal("history", { replaceState: () => (url.hash = "") });
+  vi.stubGlobal("sessionStorage", { getItem: stored.get.bind(stored), setItem: stored.set.bind(stored) });
+  expect(takeToken(url)).toBe(token);
+  const before = url.hash !== "";
+  hideInvitation(url);
+  expect([before, url.hash !== ""]).toEqual(kept);
 });
 
 const ada = { sub: "ada", name: "Ada", hubbub: { room: "vault" } };

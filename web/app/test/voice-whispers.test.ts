@@ -68,6 +68,19 @@ test.each([{}, { ctrlKey: true }, { altKey: true }, { metaKey: true }, { key: "P
   },
 );
 
+test.each([
+  ["released", false],
+  ["lost", true],
+] as const)("after the remote key is %s, muted is %s", async (end, muted) => {
+  const { whispers } = session!;
+  await whispers.toggle(user("ben"));
+  whispers.followRemoteKey("pressed");
+  expect(names(whispers.audience)).toEqual(["ben"]);
+  whispers.followRemoteKey(end);
+  await settle();
+  expect([whispers.held, room.muted]).toEqual([undefined, muted]);
+});
+
 test("the key holds the microphone back without recipients, and while they change", async () => {
   const { whispers: asides } = session!;
   key("keydown");

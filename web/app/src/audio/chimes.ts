@@ -20,21 +20,19 @@ export class Chimes {
   /** Recording started. Three notes, to be distinct from the join chime. */
   recording(): void {
     this.#last = -Infinity;
-    this.#play([440, 440, 880]);
+    this.#play([440, 440, 880], "recording");
   }
 
   close(): void {
     this.#closed = true;
   }
 
-  #play(notes: number[]): void {
-    // Autoplay policy blocks audio before the first gesture and logs a warning.
-    if (!navigator.userActivation?.hasBeenActive) return;
+  #play(notes: number[], kind = "chime"): void {
     const now = performance.now();
     // Coalesce bursts into one chime.
     if (now - this.#last < 700) return;
     this.#last = now;
-    void output.play((outlet) => {
+    void output.alert(kind, (outlet) => {
       if (this.#closed) return undefined;
       return notes.map((frequency, i) => note(outlet, frequency, 0.02 + i * 0.11)).at(-1);
     });

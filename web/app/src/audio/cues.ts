@@ -20,9 +20,7 @@ export type Cue = keyof typeof cues;
 
 /** Plays the sound for a change of the user's own state. */
 export function playCue(cue: Cue): void {
-  // Autoplay policy blocks audio before the first gesture and logs a warning.
-  if (!navigator.userActivation?.hasBeenActive) return;
   const { notes, step, loudness } = cues[cue];
   const envelope = { loudness, attack: 0.008, length: 5 * step };
-  void output.play((outlet) => notes.map((pitch, i) => note(outlet, pitch, 0.02 + i * step, envelope)).at(-1));
+  void output.alert("cue", (outlet) => notes.map((pitch, i) => note(outlet, pitch, 0.02 + i * step, envelope)).at(-1));
 }

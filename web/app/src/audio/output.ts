@@ -1,4 +1,4 @@
-/** Milliseconds after which a sound that waits for the context to start is dropped. */
+/** Milliseconds after which a context that has not started counts as blocked. */
 const STALE = 1_000;
 
 /** Firefox and Safari lack `setSinkId` on a context, and some browsers on an element too. */
@@ -6,6 +6,9 @@ interface Routable {
   readonly sinkId?: unknown;
   setSinkId?: (id: string) => Promise<void>;
 }
+
+/** Starts a sound, and returns its last source. */
+type Schedule = (outlet: Outlet) => AudioScheduledSourceNode | undefined;
 
 /** Where to connect a sound. */
 export interface Outlet {
@@ -22,6 +25,13 @@ export interface Outlet {
  * context and an element that an earlier gesture has prepared.
  */
 export class Output {
+  /** An alert is waiting, probably for a gesture. */
+  isBlocked = false;
+  onblockedchange: () => void = () => {};
+  /** The browser has let the context run. */
+  hasRun = false;
+  /** The latest alert of each kind that waits for the context. */
+  readonly #alerts = new Map<string, Schedule>();
   #device: string | undefined;
   #context: AudioContext | undefined;
   #stream: { node: AudioNode; element: HTMLAudioElement } | undefined;
@@ -46,12 +56,14 @@ export class Output {
       // Not every key is a gesture, and browsers log a warning when they refuse.
       if (this.#device === undefined || navigator.userActivation?.isActive === false) return;
       this.#routeAll();
-      if (this.#unlocked) return;
+      // Chromium needs no preparation, and on Android an output that opens before the microphone can echo.
+      const needsUnlocking = !this.#unlocked && !/Android/u.test(navigator.userAgent);
+      if (!needsUnlocking && this.#alerts.size === 0) return;
       const { context, release } = this.hold();
       void context
         .resume()
         .then(
-          () => (this.#unlocked = true),
+          () => (this.#unlocked = this.hasRun = true),
           () => {},
         )
         .finally(release);
@@ -110,7 +122,7 @@ export class Output {
    * Calls `schedule` once the context runs, and holds it until the returned source has ended. If it does
    * not start soon, nothing is scheduled: queued sounds would all play together at the next gesture.
    */
-  async play(schedule: (outlet: Outlet) => AudioScheduledSourceNode | undefined, throughElement = false) {
+  async play(schedule: Schedule, throughElement = false) {
     if (this.#device === undefined) return;
     const { release, ...outlet } = this.hold(throughElement);
     const running = await new Promise<boolean>((resolve) => {
@@ -127,6 +139,35 @@ export class Output {
     const last = running ? schedule(outlet) : undefined;
     if (last) last.addEventListener("ended", release);
     else release();
+  }
+
+  /** Like `play`, for what the user must not miss. It waits for the context, until a later alert of its kind replaces it. */
+  async alert(kind: string, schedule: Schedule): Promise<void> {
+    if (this.#device === undefined || typeof AudioContext === "undefined") return;
+    const isWaiting = this.#alerts.has(kind);
+    this.#alerts.set(kind, schedule);
+    if (isWaiting) return;
+    const { release, ...outlet } = this.hold();
+    const timer = setTimeout(() => this.#setBlocked(true), STALE);
+    // A resume that the browser refuses stays pending until a later one succeeds (Web Audio API, "resume()").
+    const isRunning = await outlet.context.resume().then(
+      () => true,
+      () => false,
+    );
+    clearTimeout(timer);
+    const latest = this.#alerts.get(kind);
+    this.#alerts.delete(kind);
+    this.hasRun ||= isRunning;
+    this.#setBlocked(false);
+    const last = isRunning ? latest?.(outlet) : undefined;
+    if (last) last.addEventListener("ended", release);
+    else release();
+  }
+
+  #setBlocked(isBlocked: boolean): void {
+    if (isBlocked === this.isBlocked) return;
+    this.isBlocked = isBlocked;
+    this.onblockedchange();
   }
 
   #createContext(): AudioContext {

@@ -26,8 +26,6 @@ export class Ringtone {
   }
 
   #ring(kind: "incoming" | "outgoing"): void {
-    // Autoplay policy blocks audio before the first gesture and logs a warning.
-    if (!navigator.userActivation?.hasBeenActive) return;
     const timer = this.#timer;
     this.#notes = [];
     const schedule = (outlet: Outlet) => {
@@ -36,7 +34,7 @@ export class Ringtone {
       this.#notes.push(...frequencies.map((frequency, i) => note(outlet, frequency, 0.03 + i * 0.32, envelope)));
       return this.#notes.at(-1);
     };
-    void output.play(schedule);
-    if (kind === "incoming") void ringer.play(schedule);
+    void output.alert("ring", schedule);
+    if (kind === "incoming") void ringer.alert("ring", schedule);
   }
 }

@@ -1,4 +1,4 @@
-import { hasRoomKey } from "@hubbub/client";
+import { hasRoomKey, secretIn, type SecretKind } from "@hubbub/client";
 import type { EmojiCatalog } from "../emoji/catalog.svelte";
 import type { Question } from "../state/app/confirmation.svelte";
 import type { Connection } from "../state/app/connection.svelte";
@@ -60,6 +60,8 @@ export class Submission {
   /** Sends the draft. An unknown command may be a mistyped private message, so it needs confirmation. */
   async submit(): Promise<void> {
     const { chat } = this.#composing;
+    const secret = this.left >= 0 ? secretIn(chat.draft) : undefined;
+    if (secret && !(await this.#reviewSecret(secret))) return;
     if (!chat.encrypted && this.left >= 0 && hasRoomKey(chat.draft) && !(await this.#reviewKey())) return;
     if (this.#unknownCommand() === undefined || this.left < 0 || (await this.#confirmCommand())) this.#send();
   }
@@ -69,6 +71,11 @@ export class Submission {
     const now = this.#composing;
     const [chat, draft, target] = [now.chat, now.chat.draft, now.target];
     return () => now.mounted && now.chat === chat && chat.draft === draft && now.target === target;
+  }
+
+  async #reviewSecret(kind: SecretKind): Promise<boolean> {
+    const unchanged = this.#snapshot();
+    return (await this.#app.page.keyConsent.reviewSecret(this.#composing.chat.draft, kind)) && unchanged();
   }
 
   /** Asks about a room key while cancelling can still keep the draft. Resolves to whether to go on. */

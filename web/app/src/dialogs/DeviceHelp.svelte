@@ -1,5 +1,6 @@
 <script lang="ts">
   import { usePage } from "../state/context";
+  import { isInAppBrowser } from "../text/in-app-browser";
   import { detectBrowser } from "./browser";
   import type { CaptureError } from "../state/app/capture.svelte";
   import DevicePicker from "../ui/DevicePicker.svelte";
@@ -29,12 +30,13 @@
     android: t.deniedAndroid,
     other: t.deniedOther,
   });
+  const inApp = isInAppBrowser(navigator);
   const [title, text] = $derived(
     (
       {
         insecure: [t.insecureTitle, t.insecure(t.device[device])],
-        unsupported: [t.unsupportedTitle, t.unsupported],
-        denied: [t.deniedTitle, steps[browser](t.device[device])],
+        unsupported: [t.unsupportedTitle, inApp ? t.inApp : t.unsupported],
+        denied: [t.deniedTitle, inApp ? t.inApp : steps[browser](t.device[device])],
         none: [t.noneTitle, t.none],
         busy: [t.busyTitle, t.busy],
         failed: [t.failedTitle, t.failed],
@@ -64,7 +66,7 @@
 <section data-testid="{device}-help" data-problem={trouble} role="alert">
   <h2><Icon name={device === "microphone" ? "microphone-off" : "video-off"} size={20} /> {title(t.device[device])}</h2>
   <p>{text}</p>
-  {#if trouble === "denied"}<p class="soft">{t.deniedSystem}</p>{/if}
+  {#if trouble === "denied" && !inApp}<p class="soft">{t.deniedSystem}</p>{/if}
   {#if inLobby}<p class="soft">{t.without}</p>{/if}
   {#if (trouble === "busy" || trouble === "failed") && choices.length > 1}
     <DevicePicker kind={device} testid="help-{device}" onpick={tryOther} />

@@ -105,6 +105,7 @@
   <div>
     <div class="device">
       <DevicePicker kind="microphone" testid="settings-microphone" onpick={pickMicrophone} />
+      {#if navigator.userAgent.includes("Android")}<p class="row">{deviceWords(language.locale).earpiece}</p>{/if}
       {#if microphone.track}
         {#if before}
           <span class="label">{t.noiseBefore}</span>

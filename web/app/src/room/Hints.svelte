@@ -35,6 +35,11 @@
 <div role="status">
   {#if permissions.whySilenced}
     <Hint testid="server-muted">{permissions.whySilenced}</Hint>
+  {:else if voice.talkKeyMuted}
+    <Hint testid="talk-key-muted">
+      {deviceWords(language.locale).talkKeyMuted}
+      <button type="button" onclick={() => voice.toggleMuted()}>{t.unmute}</button>
+    </Hint>
   {:else if asked}
     <Hint testid="may-speak">
       {language.t.voice.maySpeak}

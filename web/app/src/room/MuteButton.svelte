@@ -10,7 +10,7 @@
   const voice = $derived.by(useRoomPart("voice"));
   const t = $derived(language.t.controls);
 
-  const pushMode = $derived(preferences.talkMode === "push" && voice.hasMicrophone);
+  const pushMode = $derived(preferences.talkMode === "push" && voice.hasMicrophone && !voice.talkKeyMuted);
   const silent = $derived(voice.muted || !voice.hasMicrophone || roster.listener);
   // On touch devices, the button itself is the push-to-talk control.
   const byTouch = matchMedia("(hover: none)").matches;

@@ -1,5 +1,6 @@
+import { secretIn } from "@hubbub/client";
 import { untrack } from "svelte";
-import { readToken, renewsToken, takeToken } from "../text/access-token";
+import { hideInvitation, readToken, renewsToken, takeToken } from "../text/access-token";
 import { keyFromUrl } from "../text/room-key";
 import { roomFromPath } from "../text/room-name";
 import { takeTokenForRoom } from "../text/room-token";
@@ -166,6 +167,8 @@ export class App {
     $effect(() => devices.watch());
     $effect(() => void (microphone.remoteControlled = connection.userState?.remoteToken === true));
     $effect(() => microphone.applyInputSettings());
+    $effect(() => navigation.session?.voice.reportInputMode());
+    $effect(() => void (microphone.track && hideInvitation()));
     $effect(() => void camera.setBlur(preferences.blur));
     $effect(() => navigation.session?.voice.setStereoPlacement(preferences.stereo));
     $effect(() => navigation.session?.voice.setLeveling(preferences.leveling, (user) => Boolean(people.of(user)?.bot)));
@@ -298,6 +301,7 @@ function connectionByToken(page: Page, given: () => string | undefined): Connect
       separateScreenAudio: true,
       muteAfterAbsence: true,
       keyLinks: (request) => page.keyConsent.decide(request),
+      secretLinks: (request) => page.keyConsent.allowsSecret(request, secretIn(request.texts[0] ?? "") ?? "sign_in"),
       ...(token && { token }),
       ...(resume && { resume }),
       ...(guest && { guest }),

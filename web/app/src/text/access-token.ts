@@ -1,4 +1,5 @@
 import { tabStorage } from "../storage/tab";
+import { isInAppBrowser } from "./in-app-browser";
 import { keyFromUrl, linkFragment } from "./room-key";
 
 const key = "hubbub.token";
@@ -9,12 +10,14 @@ export function hasTokenInUrl(url: Location): boolean {
 
 /**
  * Returns the access token from a `#token=…` link. It is removed from the URL, which users copy and show, and stored
- * for the tab's lifetime. An empty one removes the stored token.
+ * for the tab's lifetime. An empty one removes the stored token. On a phone, an invitation stays until `hideInvitation`,
+ * because "Open in browser" passes on only the address.
  */
 export function takeToken(url: Location = location, storage = tabStorage()): string | undefined {
   const token = new URLSearchParams(url.hash.slice(1)).get("token");
-  if (token !== null)
-    history.replaceState(null, "", url.pathname + url.search + linkFragment({ key: keyFromUrl(url) }));
+  const isInvitation = Boolean(token) && payloadOf(token ?? "").sub === undefined;
+  const staysForNow = isInvitation && /Android|iPhone|iPad/u.test(globalThis.navigator?.userAgent ?? "");
+  if (token !== null && !staysForNow) removeFromUrl(url);
   try {
     if (token === null) return storage?.getItem(key) ?? undefined;
     if (token) storage?.setItem(key, token);
@@ -23,6 +26,15 @@ export function takeToken(url: Location = location, storage = tabStorage()): str
     // Storage is blocked, so only this page has the token.
   }
   return token === null || token === "" ? undefined : token;
+}
+
+/** Call it once the microphone works. Inside another app, the user may still want to change to a browser. */
+export function hideInvitation(url: Location = location): void {
+  if (hasTokenInUrl(url) && !isInAppBrowser(navigator) && !changesUser(url)) removeFromUrl(url);
+}
+
+function removeFromUrl(url: Location): void {
+  history.replaceState(null, "", url.pathname + url.search + linkFragment({ key: keyFromUrl(url) }));
 }
 
 /** Whether the link has a token, even an empty one, that is not for the user of the stored token. */

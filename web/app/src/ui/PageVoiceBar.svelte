@@ -13,7 +13,9 @@
   const voice = $derived.by(useRoomPart("voice"));
   const t = $derived(language.t);
   const silent = $derived(voice.muted || !voice.hasMicrophone || roster.listener);
-  const pushMode = $derived(preferences.talkMode === "push" && voice.hasMicrophone && !voice.deafened);
+  const pushMode = $derived(
+    preferences.talkMode === "push" && voice.hasMicrophone && !voice.talkKeyMuted && !voice.deafened,
+  );
   const label = $derived(silent ? t.controls.unmute : t.controls.mute);
   const hearing = $derived(voice.deafened ? t.controls.undeafen : t.controls.deafen);
   const warning = $derived.by(() => {

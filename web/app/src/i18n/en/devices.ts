@@ -12,5 +12,11 @@ export const devices = {
   noRinger: "No other device",
   stateSounds: "Play sounds for mute, deafen and disconnects",
   talkSounds: "Play push-to-talk sounds",
+  earpiece: "On Android, the microphone also chooses between the earpiece and the speakerphone.",
+  missedMicrophone: "Nobody heard you while Hubbub was in the background. Keep it on screen to talk.",
+  missedPlayback: "Your browser paused Hubbub in the background, so you may have missed something.",
+  talkKeyMuted: "You’re muted, so your talk key does nothing.",
+  openWithoutKey: "Your microphone is open without the talk key. Set Input mode to Push to talk.",
+  holdEitherKey: (key: string) => `Hold ${key} or your hubbub-ptt key to talk`,
   typing: "Your talk key types while you’re in a text field. Press Esc or click outside it to talk.",
 };

@@ -26,7 +26,7 @@ export const input = {
   remoteHint:
     "hubbub-ptt is a small program for Windows and Linux. It gives you keys for push to talk, mute and deafen that work while a game has the focus. Set the input mode to push to talk, start it, and paste your pairing link.",
   download: (system: string) => `Download for ${system}`,
-  noDownload: "This server does not offer hubbub-ptt. Ask its operator for it.",
+  noDownload: "This server does not offer hubbub-ptt. Its operator can add it with “make ptt”.",
   createToken: "Create pairing link",
   replaceToken: "Replace pairing link",
   revokeToken: "Revoke",

@@ -71,6 +71,7 @@ export const help = {
   deniedAndroid: (device: string) =>
     `Tap the icon on the left of the address bar, then Permissions, allow the ${device}, then try again.`,
   deniedOther: (device: string) => `Allow the ${device} for this site in the browser’s settings, then try again.`,
+  inApp: "This page is open inside another app. Choose “Open in browser” in that app’s menu.",
   deniedSystem: "If it’s already allowed, your computer’s privacy settings may be blocking the browser.",
   noneTitle: (device: string) => `No ${device} found`,
   none: "Plug one in or turn it on. It will be detected automatically.",

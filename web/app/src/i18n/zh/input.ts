@@ -27,7 +27,7 @@ export const input: typeof en.input = {
   remoteHint:
     "hubbub-ptt 是适用于 Windows 和 Linux 的小工具，让按键说话、静音和耳机静音的快捷键在游戏处于前台时也能使用。请将输入模式设为按键说话，启动它并粘贴配对链接。",
   download: (system: string) => `下载 ${system} 版`,
-  noDownload: "此服务器未提供 hubbub-ptt，请向服务器运营者索取。",
+  noDownload: "此服务器未提供 hubbub-ptt，运营者可以运行“make ptt”来添加。",
   createToken: "创建配对链接",
   replaceToken: "更换配对链接",
   revokeToken: "撤销",

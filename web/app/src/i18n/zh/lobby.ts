@@ -66,6 +66,7 @@ export const help: typeof en.help = {
   deniedIos: (device) => `打开“设置”› App › Safari，允许${device}，再回来重试。`,
   deniedAndroid: (device) => `点按地址栏左侧的图标，打开“权限”，允许${device}，然后重试。`,
   deniedOther: (device) => `请在浏览器设置中允许此网站使用${device}，然后重试。`,
+  inApp: "此页面在其他应用内打开。请在该应用的菜单中选择“在浏览器中打开”。",
   deniedSystem: "如果已经允许，可能是电脑系统的隐私设置阻止了浏览器。",
   noneTitle: (device) => `未检测到${device}`,
   none: "请连接或开启设备，系统会自动识别。",

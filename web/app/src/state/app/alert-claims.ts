@@ -1,3 +1,4 @@
+import { output } from "../../audio/output";
 import { hasAttention } from "./attention";
 import { openTabChannel } from "./tab-channel";
 
@@ -30,9 +31,8 @@ export class AlertClaims {
   /** Resolves to whether this tab is the one to alert, after the others have had `waitMs` to claim the event. */
   async claim(key: string, waitMs: number): Promise<boolean> {
     if (hasAttention()) return this.take(key);
-    // A page that the user has never touched may not play audio. Chance decides between equals.
-    const audible = (navigator as Partial<Navigator>).userActivation?.hasBeenActive !== false;
-    const rank = (audible ? 2 : 0) + (document.hidden ? 0 : 1) + Math.random();
+    // A page that has never played may not be allowed to. Chance decides between equals.
+    const rank = (output.hasRun ? 2 : 0) + (document.hidden ? 0 : 1) + Math.random();
     this.#channel?.postMessage({ key, rank } satisfies Claim);
     await new Promise((resolve) => setTimeout(resolve, waitMs));
     return rank > (this.#others.get(key) ?? -1) && this.take(key);

@@ -22,6 +22,7 @@ interface Stored {
   readonly chats?: readonly (readonly [room: string, chat: ChatState])[];
   readonly whisper?: { readonly user: string; readonly to: readonly User[] } | undefined;
   readonly whisperHeld?: boolean;
+  readonly talkKeyMuted?: boolean;
   readonly deafened?: Deafened | undefined;
   readonly keys?: readonly (readonly [room: string, key: string])[];
 }
@@ -38,6 +39,8 @@ export class TabMemory {
   guest: string | undefined;
   /** The whisper key or button was down when it was last seen, so the next session starts muted. */
   whisperHeld = false;
+  /** See `Voice.talkKeyMuted`. */
+  talkKeyMuted = false;
   deafened: Deafened | undefined;
   readonly keys = new RoomKeys();
   /** The room whose key the next page needs and will not find in its address: after a redirect, or during a call. */
@@ -82,6 +85,7 @@ export class TabMemory {
       chats: [...this.#chats].filter(([room]) => !room.endsWith(encryptedSuffix)),
       whisper: this.#whisper,
       whisperHeld: this.whisperHeld,
+      talkKeyMuted: this.talkKeyMuted,
       deafened: this.deafened,
       keys: roomKey === undefined ? [] : [[this.carriedRoom, roomKey]],
     };
@@ -101,6 +105,7 @@ export class TabMemory {
         chats = [],
         whisper,
         whisperHeld = false,
+        talkKeyMuted = false,
         deafened,
         keys = [],
       } = (JSON.parse(storage?.getItem(key) ?? "null") ?? {}) as Stored;
@@ -110,6 +115,7 @@ export class TabMemory {
       this.#chats = new Map(chats);
       this.#whisper = whisper;
       this.whisperHeld = whisperHeld;
+      this.talkKeyMuted = talkKeyMuted;
       this.deafened = deafened;
       for (const [room, roomKey] of keys) this.keys.set(room, roomKey);
     } catch {

@@ -26,6 +26,7 @@ type Internal =
   | "volumeOfUser"
   | "onwhisper"
   | "onmute"
+  | "microphoneDevice"
   | "whisper"
   | "gate"
   | "firstSeq"
@@ -37,7 +38,8 @@ type Internal =
   | "displace";
 
 /** The subset of the SDK that the app uses and the development fixture fakes. */
-export type VoiceRoom = Pick<Room, Exclude<keyof Room, Internal | "inspect" | "sendAllOut" | "acquireMicrophone">>; // the app does these itself, or not at all
+export type VoiceRoom = Pick<Room, Exclude<keyof Room, Internal | "inspect" | "sendAllOut" | "acquireMicrophone">> & // the app does these itself, or not at all
+  Partial<Pick<Room, "microphoneDevice">>;
 export type VoiceAside = Pick<
   Aside,
   Exclude<keyof Aside, "connect" | "join" | "useKey" | "receive" | "apply" | "close">

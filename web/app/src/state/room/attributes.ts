@@ -51,6 +51,7 @@ export class AttributePublisher {
   #deafened = false;
   #music = false;
   #captions: Record<string, string> = {};
+  #input: Record<string, string> = {};
   #timer: ReturnType<typeof setTimeout> | undefined;
   #waiting: QualityScore | undefined;
 
@@ -79,6 +80,14 @@ export class AttributePublisher {
     this.#publish();
   }
 
+  /** For the user's remote control, which learns it from the server. Without a `mode`, they have none. */
+  input(mode: string | undefined, talkKeyMuted: boolean): void {
+    const input = mode === undefined ? {} : { inputMode: mode, ...(talkKeyMuted && { talkKeyMuted: "yes" }) };
+    if (JSON.stringify(input) === JSON.stringify(this.#input)) return;
+    this.#input = input;
+    this.#publish();
+  }
+
   /** The server transcribes the user in `spokenLanguage`, unless it is empty. */
   captions(spokenLanguage: string, call: CallCaptioning | undefined): void {
     const captions = {
@@ -96,7 +105,7 @@ export class AttributePublisher {
   }
 
   #publish(): void {
-    const attributes = { ...this.#captions };
+    const attributes = { ...this.#captions, ...this.#input };
     if (this.#quality) attributes["quality"] = this.#quality;
     if (this.#deafened) attributes["deafened"] = "yes";
     if (this.#music) attributes["music"] = "yes";

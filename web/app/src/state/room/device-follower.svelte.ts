@@ -19,6 +19,8 @@ const replaceMs = 4000;
  */
 const staleStreamMs = 6000;
 const isChromiumOnLinux = () => /X11; Linux.*Chrome/.test(navigator.userAgent);
+/** Timers that pause for this long mean that the computer has slept. A track that ends as soon after is due to that. */
+const sleepMs = 10_000;
 /** How often to look for changes that the browser does not report. */
 const probeMs = 1500;
 
@@ -47,6 +49,8 @@ export class DeviceFollower {
   #resting = $state<string>();
   #restTimer: ReturnType<typeof setTimeout> | undefined;
   #offeredAt = -Infinity;
+  #probedAt = Infinity;
+  #wokeAt = -Infinity;
 
   constructor(page: Page, voice: () => Voice | undefined) {
     this.#page = page;
@@ -85,6 +89,7 @@ export class DeviceFollower {
   /** Finds unreported changes. A withheld list is corrected by trying the chosen speaker. */
   async probe(): Promise<void> {
     const { devices, preferences } = this.#page;
+    this.#noteSleep();
     // Chromium watches only udev there, and notices a Bluetooth or virtual device when it is asked for the list.
     if (isChromiumOnLinux()) await listMicrophones().catch(() => {});
     const speaker = this.#seen.get("speaker" + preferences.speaker);
@@ -102,7 +107,7 @@ export class DeviceFollower {
     void devices.refresh(); // resolves with the focus
   }
 
-  /** A track also ends when the user revokes access. Only a device that leaves the list is replaced. */
+  /** A track also ends when the user revokes access. Only a device that leaves the list or ends during sleep is replaced. */
   #onEnded(): void {
     const { microphone, devices } = this.#page;
     this.#displaced = false;
@@ -113,12 +118,26 @@ export class DeviceFollower {
       microphone.giveUp(devices.microphones.some(isMicrophone) ? "failed" : "none");
       if (isWithheld()) this.#play("microphoneLost"); // the first time, it may have gone to the unplugged speaker
     };
+    this.#noteSleep();
+    if (Date.now() - this.#wokeAt < sleepMs) void this.#reopenAfterSleep();
     this.#timer = setTimeout(() => {
       if (microphone.opening) this.#timer = setTimeout(giveUp, replaceMs - unplugMs);
       else giveUp();
     }, unplugMs);
     void devices.refresh();
     if (isWithheld()) void this.#unlist(microphone.device?.label);
+  }
+
+  /** `probe` runs regularly while the user is in voice. */
+  #noteSleep(): void {
+    const now = Date.now();
+    if (now - this.#probedAt > sleepMs) this.#wokeAt = now;
+    this.#probedAt = this.#voice() ? now : Infinity;
+  }
+
+  async #reopenAfterSleep(): Promise<void> {
+    const { microphone } = this.#page;
+    if ((await microphone.allowed()) && microphone.interrupted) await this.#reopen();
   }
 
   /** Without a list, a device counts as unplugged unless the permission is gone too. */

@@ -53,6 +53,7 @@ export class Entrance {
         muted: request.muted === true || this.#page.memory.deafened !== undefined,
         devices: seatDevices(this.#page, this.#navigation),
         memory: this.#preference,
+        title: (room) => this.#page.titles.of(room.name),
         seated: (seat, room) => this.#seated(seat, room),
       });
       return seat.entered();
@@ -127,7 +128,7 @@ async function assertUsable(key: string): Promise<void> {
 
 /** A closed session stays on screen until the next room is joined. Its controls apply to that one until they are stopped. */
 function forwardControls({ voice }: Session, client: VoiceClient): () => void {
-  const stopRemote = client.ownState.on("toggle", (what) => voice.toggle(what));
+  const stopRemote = client.ownState.on("toggle", (what, on) => voice.toggle(what, on));
   voice.onswitching = (muted) => void client.voice.setMuted(muted).catch(() => {}); // a refusal leaves the user muted
   return () => {
     stopRemote();

@@ -235,7 +235,8 @@ export class Session implements RoomParts {
     this.#stops.push(
       client.on("roomSettings", enforceTextOnly),
       client.ownState.on("pushToTalk", (held) => this.voice.pushRemotely(held)),
-      client.ownState.on("toggle", (what) => this.voice.toggle(what)),
+      client.ownState.on("toggle", (what, on) => this.voice.toggle(what, on)),
+      client.ownState.on("whisperKey", (change) => this.whispers.followRemoteKey(change)),
       room.on("quality", ({ score }) => this.#publisher.quality(score)),
       keepAwake(),
     );

@@ -33,6 +33,7 @@ export function playStateSounds({ page, client, room }: PartContext, voice: Voic
     refusedAt = Date.now();
   };
   voice.onrefused = onRefused;
+  voice.ontalkkeymuted = (muted) => play(muted ? "mute" : "unmute");
 
   const down = { signaling: false, media: false };
   let timer: ReturnType<typeof setTimeout> | undefined;

@@ -58,6 +58,7 @@ export class VoiceWhispers {
   readonly #stops: (() => void)[];
   /** The keys and pointers that are down. */
   readonly #holders = new Set<object>();
+  readonly #remoteKey = {};
   /** The last speaker in each whisper. */
   readonly #last = new WeakMap<VoiceAside, User>();
   #user: string;
@@ -138,6 +139,13 @@ export class VoiceWhispers {
     const starts = !aside && !this.held && !this.#deafened;
     this.#hold(holder, aside ?? this.#own ?? client.asides.nobody());
     if (starts && !this.held?.speaking) this.#awaited = this.to;
+  }
+
+  /** The remote control's key acts as the page's own does. */
+  followRemoteKey(change: "pressed" | "released" | "lost"): void {
+    if (change === "pressed") return this.press(this.#remoteKey, this.keyReply);
+    if (change === "lost") this.interrupt(this.#remoteKey);
+    else this.release(this.#remoteKey);
   }
 
   /** Withholds the microphone from the room until `release`, without starting a whisper. */

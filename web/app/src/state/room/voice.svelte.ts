@@ -1,5 +1,6 @@
-import type { MicrophoneError } from "@hubbub/client";
+import type { MicrophoneError, Missed } from "@hubbub/client";
 import type { Seat } from "@hubbub/client/internal/voice";
+import { deviceWords } from "../../i18n/device-words";
 import type { Page } from "../app/page.svelte";
 import type { TalkMode } from "../app/preferences.svelte";
 import { playsMusic, type AttributePublisher } from "./attributes";
@@ -30,6 +31,7 @@ export class Voice {
   onplaybackchange: () => void = () => {};
   /** Called when push-to-talk cannot open the microphone. */
   onrefused: () => void = () => {};
+  ontalkkeymuted: (muted: boolean) => void = () => {};
   /** Gets a mute or unmute after `close`, for the room that is being joined. */
   onswitching: (muted: boolean) => void = () => {};
 
@@ -38,6 +40,7 @@ export class Voice {
   readonly #room: VoiceRoom;
   readonly #publishing: LivePublishing;
   #absenceSeen = $state(false);
+  #talkKeyMuted = $state(false);
   /** The controls stay on screen while the next room is joined. See `onswitching`. */
   readonly #afterClose = $state<{ muted?: boolean; deafened?: boolean }>({});
   readonly #publisher: AttributePublisher;
@@ -60,6 +63,8 @@ export class Voice {
     this.#room = room;
     this.#publisher = publisher;
     this.#publishing = new LivePublishing(room);
+    this.#talkKeyMuted = page.memory.talkKeyMuted;
+    room.microphoneDevice = () => page.microphone.device;
     // The settings can open a microphone for testing while the room has none.
     const republish = (track: MediaStreamTrack) => void (this.hasMicrophone && page.attempt(room.setMicrophone(track)));
     page.microphone.onreplaced = republish;
@@ -75,6 +80,7 @@ export class Voice {
       room.on("quality", ({ roundTrip }) => {
         if (roundTrip !== undefined) this.#roundTrips = [...this.#roundTrips, roundTrip].slice(-ROUND_TRIPS_KEPT);
       }),
+      room.on("returned", (missed) => this.#onReturned(missed)),
       room.on("soundThinned", () => page.toasts.show(page.language.t.music.thinned)),
       room.on("microphone", (track, error) => this.#onMicrophoneChanged(track, error)),
     ];
@@ -110,6 +116,11 @@ export class Voice {
   /** Whether the user is unmuted, or will be after undeafening. */
   get talks(): boolean {
     return this.deafened ? this.#unmuteLater : this.#isOn && !this.pushing;
+  }
+
+  /** With push-to-talk, the remote control's mute blocks every talk key. It outlasts the room. */
+  get talkKeyMuted(): boolean {
+    return this.#talkKeyMuted && this.#page.preferences.talkMode === "push";
   }
 
   get hint(): string {
@@ -154,20 +165,33 @@ export class Voice {
   }
 
   async toggleMuted(): Promise<void> {
+    if (this.talkKeyMuted) return this.#muteTalkKey(false);
     if (this.pushing && !this.muted) return this.pushEnd();
     if (this.#barred) return this.#page.toasts.show(this.whySilenced() || this.#page.language.t.controls.listenerHint);
     if (this.heldBack) return this.#page.toasts.show(this.#page.language.t.files.unheardHint);
     // Unmuting also undeafens.
     if (this.deafened) this.#deafen(false);
     if (!this.hasMicrophone) return this.#startMicrophone();
-    if (this.muted && this.#page.preferences.talkMode === "push") return this.#page.toasts.show(this.hint);
+    if (this.muted && this.#page.preferences.talkMode === "push") return this.#showTalkHint();
     await this.#setMuted(!this.muted);
   }
 
-  /** Obeys the remote control. */
-  toggle(what: "mute" | "deafen"): void {
-    if (what === "mute") void this.toggleMuted();
-    else this.toggleDeafened();
+  /** Obeys the remote control. `on` is the state that it wants, if it has one. */
+  toggle(what: "mute" | "deafen", on?: boolean): void {
+    if (what === "deafen") {
+      if (on !== this.deafened) this.toggleDeafened();
+    } else if (this.#page.preferences.talkMode === "push") {
+      const mutes = on ?? !(this.talkKeyMuted || this.deafened);
+      if (!mutes && this.deafened) this.#deafen(false);
+      this.#muteTalkKey(mutes);
+    } else if (on === true) this.silence();
+    else if (on === undefined || this.muted) void this.toggleMuted();
+  }
+
+  /** Call it from an effect, which then depends on what it reports. */
+  reportInputMode(): void {
+    const { microphone, preferences } = this.#page;
+    this.#publisher.input(microphone.remoteControlled ? preferences.talkMode : undefined, this.talkKeyMuted);
   }
 
   /** Mutes when the mode needs a key. */
@@ -181,7 +205,7 @@ export class Voice {
     if (this.muted) this.endReleaseDelay();
     else this.#clearReleaseTimer();
     if (this.heldBack || this.pushing || !this.muted) return;
-    if (!this.hasMicrophone || this.#barred || this.deafened) return this.onrefused();
+    if (!this.hasMicrophone || this.#barred || this.deafened || this.talkKeyMuted) return this.onrefused();
     this.pushing = true;
     this.remote = false;
     void this.#setMuted(false);
@@ -192,6 +216,11 @@ export class Voice {
    * that far in the past. The shortest recent round trip keeps what was said before the press private.
    */
   pushRemotely(held: boolean): void {
+    const isOpenAnyway = !this.muted && !this.pushing;
+    if (held && isOpenAnyway) {
+      this.#page.toasts.show(this.#words.openWithoutKey);
+      return this.onrefused();
+    }
     if (held && (!this.pushing || this.#releaseTimer !== undefined)) {
       const opens = this.muted;
       this.pushStart();
@@ -291,6 +320,26 @@ export class Voice {
     this.endReleaseDelay();
     this.#page.microphone.rewind(0);
     for (const stop of this.#stops.splice(0)) stop();
+  }
+
+  get #words(): ReturnType<typeof deviceWords> {
+    return deviceWords(this.#page.language.locale);
+  }
+
+  #showTalkHint(): void {
+    const { microphone, talkKeyName, toasts } = this.#page;
+    toasts.show(microphone.remoteControlled ? this.#words.holdEitherKey(talkKeyName) : this.hint);
+  }
+
+  #muteTalkKey(muted: boolean): void {
+    if (muted === this.#talkKeyMuted) return;
+    this.#talkKeyMuted = this.#page.memory.talkKeyMuted = muted;
+    this.pushEnd();
+    this.ontalkkeymuted(muted);
+  }
+
+  #onReturned({ playback }: Missed): void {
+    this.#page.toasts.show(playback ? this.#words.missedPlayback : this.#words.missedMicrophone);
   }
 
   #clearReleaseTimer(): void {

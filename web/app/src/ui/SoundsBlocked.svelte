@@ -1,0 +1,40 @@
+<script lang="ts">
+  import { output } from "../audio/output";
+  import { usePage } from "../state/context";
+
+  /** Asks for a click while a sound waits for one. Any click or key lets the output start. */
+  const { language } = usePage();
+  let isBlocked = $state(output.isBlocked);
+  $effect(() => {
+    output.onblockedchange = () => (isBlocked = output.isBlocked);
+    return () => (output.onblockedchange = () => {});
+  });
+</script>
+
+{#if isBlocked}
+  <div role="alert" data-testid="sounds-blocked">
+    {language.t.banner.playback}
+    <button type="button" class="button primary">{language.t.banner.resume}</button>
+  </div>
+{/if}
+
+<style>
+  div {
+    position: fixed;
+    z-index: 100;
+    inset: calc(12px + env(safe-area-inset-top)) 12px auto;
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    justify-content: center;
+    gap: 8px 12px;
+    width: fit-content;
+    margin-inline: auto;
+    padding: 8px 8px 8px 20px;
+    border-radius: 28px;
+    background: var(--ink);
+    color: var(--paper);
+    font-weight: 500;
+    box-shadow: var(--shadow-high);
+  }
+</style>
