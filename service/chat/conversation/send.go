@@ -431,7 +431,9 @@ type Call struct {
 
 // RecordCall adds a missed or ended call to the two users' conversation.
 func (s *Service) RecordCall(c Call) {
+	s.unsavedCalls.Add(1)
 	s.Tasks.Go(func() {
+		defer s.unsavedCalls.Add(-1)
 		s.storingCalls.RLock()
 		defer s.storingCalls.RUnlock()
 		// An erasure ends the user's calls, so their records follow it.

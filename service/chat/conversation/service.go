@@ -10,6 +10,7 @@ import (
 	"errors"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"hubbub/api/caller"
@@ -98,6 +99,8 @@ type Service struct {
 
 	// storingCalls is read-locked from the check of a call record for erased users until it is stored.
 	storingCalls sync.RWMutex
+	// unsavedCalls counts the call records that a shutdown must wait for.
+	unsavedCalls atomic.Int64
 }
 
 // New returns a Service that runs until ctx is done.
@@ -112,6 +115,7 @@ func New(ctx context.Context, cfg Config) *Service {
 		typingLimit:      quota.NewNetworkLimiter(time.Second/typingPerSecond, typingBurst),
 		activity:         make(map[postdb.ID]activity),
 	}
+	cfg.Queues.Track("call records", func() int { return int(s.unsavedCalls.Load()) })
 	s.events = online.Subscribe(s.Hub, kindEvents, rpc.Lasting, s.handleEvents) // before the store resumes an erasure
 	s.store = postdb.New(
 		ctx,

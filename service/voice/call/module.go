@@ -37,5 +37,16 @@ func (cs *Calls) Module() module.Module {
 				cs.hangUpAbandoned(c)
 			},
 		},
+		Close: cs.reportInterrupted,
+	}
+}
+
+// reportInterrupted reports the accepted calls that end with this node. Their parties learn it from the disconnect.
+func (cs *Calls) reportInterrupted() {
+	for _, c := range cs.table.accepted() {
+		if cs.table.isLocal(c.ID) {
+			c.State = Ended
+			cs.finished(c)
+		}
 	}
 }

@@ -106,6 +106,18 @@ func (t *table) count(state State) (n int) {
 	return n
 }
 
+// accepted returns the calls that are in progress.
+func (t *table) accepted() (calls []Call) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, known := range t.calls {
+		if known.call.State == Accepted {
+			calls = append(calls, known.call)
+		}
+	}
+	return calls
+}
+
 // storeOf returns the store that holds a call.
 func (t *table) storeOf(id string) Store {
 	if t.shared == nil || t.isLocal(id) {

@@ -64,6 +64,20 @@ func TestDirectMessagesSyncAcrossDevices(t *testing.T) {
 	})
 }
 
+func TestCallThatEndsWithTheServerIsInTheConversation(t *testing.T) {
+	inprocess.Test(t, scenario.TokensOnly, func(t *testing.T, s *inprocess.Server) {
+		ada, bea := s.Reader(t, "ada"), s.Reader(t, "bea")
+		bea.MustAccept(ada.MustRing("bea", "audio").ID)
+
+		bea = s.Restart(t, scenario.TokensOnly).Reader(t, "bea")
+		direct := bea.MustOpenConversation(client.OpenParams{User: "ada"})
+		posts, err := bea.Posts(t.Context(), client.PostsParams{Conversation: direct.ID})
+		require.NoError(t, err)
+		require.Len(t, posts, 1)
+		require.Equal(t, "ended", posts[0].Call.State)
+	})
+}
+
 func TestWhispersAndDirectMessagesInteroperate(t *testing.T) {
 	inprocess.Test(t, scenario.TokensOnly, func(t *testing.T, s *inprocess.Server) {
 		old := s.WithAcks().Member(t, "ada", nil) // a client without conversation support
