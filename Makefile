@@ -261,7 +261,7 @@ e2e-webkit: build ## Tests: Sign-in, chat and settings in WebKitGTK
 kills: ## Release checks: Kill servers and databases 200 times, and check that no acknowledged message is lost (10 min)
 	go test -run=SurvivesKill -count=1 -timeout=60m ./cmd/hubbub/test/outage -kills=100
 
-MEASUREMENTS := first-load main-thread join-time first-picture lip-sync noise lossy-sound merged-sound listen-start call-conditions delay push-to-talk encryption
+MEASUREMENTS := first-load main-thread hidden-page join-time first-picture lip-sync noise lossy-sound merged-sound listen-start call-conditions delay push-to-talk encryption
 
 .PHONY: measure $(MEASUREMENTS)
 measure: build ## Benchmarks: Measure in Chromium; WHAT=join-time, or another from web/e2e/README.md

@@ -1,4 +1,5 @@
 import { test as base, type BrowserContext } from "@playwright/test";
+import { AndroidPhone } from "./android.ts";
 import type { Conditions } from "./bottleneck.ts";
 import { instrumentScript } from "./instrument.ts";
 import { Person } from "./person.ts";
@@ -32,6 +33,8 @@ export interface PersonOptions {
   safari?: boolean;
   /** Whether the device has a touch screen. */
   touch?: boolean;
+  /** The browser to use, as it is. Only `origin` and `token` apply. */
+  phone?: AndroidPhone;
 }
 
 export interface SDKPersonOptions {
@@ -52,6 +55,8 @@ interface TestFixtures {
   person: (name: string, options?: PersonOptions) => Promise<Person>;
   /** Creates a user on a page that loads only the SDK. */
   sdkPerson: (name: string, options?: SDKPersonOptions) => Promise<SDKPerson>;
+  /** Starts a browser with the Android profile; see `src/android.ts`. */
+  phone: (userAgent?: string) => Promise<AndroidPhone>;
   /** Whether all browsers have the Safari profile; see `src/safari.ts`. */
   safari: boolean;
   /** Options for a dedicated server, instead of the one shared by a worker's tests. */
@@ -138,19 +143,31 @@ export const test = base.extend<TestFixtures & Internals, WorkerFixtures>({
     await Promise.all(contexts.map((context) => context.close()));
   },
 
+  phone: async ({}, use) => {
+    const phones: AndroidPhone[] = [];
+    await use(async (userAgent) => {
+      const phone = await AndroidPhone.start(userAgent);
+      phones.push(phone);
+      return phone;
+    });
+    await Promise.all(phones.map((phone) => phone.stop()));
+  },
+
   person: async ({ browser, server, watches, contexts, voices, pictures, fastDisplay, safari }, use) => {
     await use(async (name, options = {}) => {
       const [tones, [screenTone], cameras, [screen]] = [voices(2), voices(1), pictures(2), pictures(1)];
       const origin = options.origin ?? server.url;
-      const context = await browser.newContext({
-        permissions: (["microphone", "camera"] as const).filter((device) => options[device] !== false),
-        locale: options.locale ?? "en-GB",
-        colorScheme: options.colorScheme ?? "light",
-        viewport: options.viewport ?? { width: 920, height: 640 },
-        hasTouch: options.touch ?? false,
-        reducedMotion: "reduce",
-      });
-      contexts.push(context);
+      const context =
+        options.phone?.context ??
+        (await browser.newContext({
+          permissions: (["microphone", "camera"] as const).filter((device) => options[device] !== false),
+          locale: options.locale ?? "en-GB",
+          colorScheme: options.colorScheme ?? "light",
+          viewport: options.viewport ?? { width: 920, height: 640 },
+          hasTouch: options.touch ?? false,
+          reducedMotion: "reduce",
+        }));
+      if (!options.phone) contexts.push(context);
       const watch = new Watch(context, origin);
       watches.push(watch);
       if (!fastDisplay) await context.addInitScript({ content: SLOW_DISPLAY });

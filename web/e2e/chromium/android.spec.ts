@@ -1,0 +1,56 @@
+import { DESKTOP_USER_AGENT } from "../src/android.ts";
+import { expect, test } from "../src/fixtures.ts";
+import { expectToHear, expectToHearEachOther } from "../src/hearing.ts";
+
+test("a locked phone keeps hearing, and both sides learn that it is not heard", async ({ person, phone, room }) => {
+  const android = await phone();
+  const [ada, ben] = [await person("Ada", { phone: android }), await person("Ben")];
+  await ada.enter(room);
+  await ben.enter(room);
+  await expectToHearEachOther(ada, ben);
+  await ben.talk(false);
+  const lockScreen = () =>
+    ada.page.evaluate(() => [navigator.mediaSession.metadata?.title, navigator.mediaSession.playbackState]);
+
+  await test.step("the room sees the silenced microphone as muted", async () => {
+    await android.lock(ada.page);
+    await expect(ben.tile(ada)).toHaveAttribute("data-muted", "true");
+    expect(await lockScreen()).toEqual([expect.stringMatching(/^room/iu), "playing"]);
+  });
+
+  await test.step("after a long pause, the next speaker is heard, and nothing is sent", async () => {
+    await android.waitForFreezing();
+    await ben.talk(true);
+    await expectToHear(ada, [ben.tone]);
+    expect(await ben.page.evaluate(() => window.instrument.loudest(1))).toBeLessThan(-80);
+  });
+
+  await test.step("on her return she is heard again, and told what happened", async () => {
+    await android.unlock(ada.page);
+    await expect(ada.page.getByText("Nobody heard you while Hubbub was in the background.").first()).toBeAttached();
+    await expect(ben.tile(ada)).toHaveAttribute("data-muted", "false");
+    await expectToHearEachOther(ada, ben);
+  });
+});
+
+test("on a computer silence is no alarm, and a page that was frozen resumes and says so", async ({
+  person,
+  phone,
+  room,
+}) => {
+  const computer = await phone(DESKTOP_USER_AGENT);
+  const [ada, ben] = [await person("Ada", { phone: computer }), await person("Ben")];
+  await ada.enter(room);
+  await ben.enter(room);
+  await expectToHearEachOther(ada, ben);
+  await ben.talk(false);
+  ada.watch.allow(/Page entered Back-Forward Cache/u); // freezing closes the WebSocket
+  await computer.lock(ada.page);
+  await computer.waitForFreezing();
+  await expect(ben.tile(ada)).toHaveAttribute("data-muted", "false");
+
+  await computer.unlock(ada.page);
+  await expect(ada.page.getByText("Your browser paused Hubbub in the background").first()).toBeAttached();
+  await ben.talk(true);
+  await expectToHear(ada, [ben.tone]);
+});
