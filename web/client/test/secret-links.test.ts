@@ -2,7 +2,7 @@ import { expect, test, vi } from "vitest";
 import { KeyGuard } from "../src/keylink/guard.js";
 import { secretIn } from "../src/keylink/secret-links.js";
 
-const tokenOf = (claims: object) => `e30.${Buffer.from(JSON.stringify(claims)).toString("base64url")}.c2ln`;
+const tokenOf = (claims: object) => `e30.${btoa(JSON.stringify(claims)).replaceAll("=", "")}.c2ln`;
 const pairing = "https://voice.example/#ptt=hbr_dS1hZGE.Zk3pQ7xLm9aB2cVt8RhQ";
 const device = "hbd_Zk3pQ7xLm9aB2cVt8RhQZk3pQ7x";
 

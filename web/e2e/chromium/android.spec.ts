@@ -38,7 +38,7 @@ test("on a computer silence is no alarm, and a page that was frozen resumes and 
   phone,
   room,
 }) => {
-  const computer = await phone(DESKTOP_USER_AGENT);
+  const computer = await phone({ userAgent: DESKTOP_USER_AGENT });
   const [ada, ben] = [await person("Ada", { phone: computer }), await person("Ben")];
   await ada.enter(room);
   await ben.enter(room);

@@ -3,18 +3,17 @@ import { DESKTOP_USER_AGENT } from "../src/android.ts";
 import { expect, test } from "../src/fixtures.ts";
 import { processorSeconds } from "../src/processor-time.ts";
 
-/** Together they are shorter than the 30 s for which a page counts as audible, so that none is frozen. */
 const SETTLE_MS = 6_000;
 const MEASURE_MS = 20_000;
 const ROUNDS = [1, 2];
 
 for (const round of ROUNDS) {
-  for (const [platform, userAgent] of [
-    ["a computer", DESKTOP_USER_AGENT],
-    ["Android", undefined],
+  for (const [platform, options] of [
+    ["a computer", { userAgent: DESKTOP_USER_AGENT }],
+    ["Android", {}],
   ] as const) {
     test(`CPU time of a hidden page on ${platform}, round ${round}`, async ({ person, phone, room }) => {
-      const device = await phone(userAgent);
+      const device = await phone({ ...options, freezes: false });
       const ada = await person("Ada", { phone: device });
       await ada.enter(room);
       await device.lock(ada.page);

@@ -25,6 +25,12 @@ export const DESKTOP_USER_AGENT =
 
 const FREEZING = "--enable-features=stop-in-background:DelayForBackgroundTabFreezingMills/1000";
 
+export interface PhoneOptions {
+  userAgent?: string;
+  /** If false, hidden pages keep running. */
+  freezes?: boolean;
+}
+
 /** A phone with one page. It is a browser process of its own. */
 export class AndroidPhone {
   #lockScreen: Page | undefined;
@@ -35,12 +41,12 @@ export class AndroidPhone {
     private readonly profile: string,
   ) {}
 
-  static async start(userAgent = ANDROID_USER_AGENT): Promise<AndroidPhone> {
+  static async start({ userAgent = ANDROID_USER_AGENT, freezes = true }: PhoneOptions = {}): Promise<AndroidPhone> {
     const profile = mkdtempSync(join(tmpdir(), "hubbub-android-"));
     const own = ["--headless", "--remote-debugging-port=0", `--user-data-dir=${profile}`, "--lang=en-GB"];
     const process = spawn(
       CHROMIUM,
-      [...CHROMIUM_SHELL_ARGS, ...own, FREEZING, `--user-agent=${userAgent}`, "about:blank"],
+      [...CHROMIUM_SHELL_ARGS, ...own, ...(freezes ? [FREEZING] : []), `--user-agent=${userAgent}`, "about:blank"],
       {
         stdio: ["ignore", "ignore", "pipe"],
       },

@@ -1,5 +1,5 @@
 import { test as base, type BrowserContext } from "@playwright/test";
-import { AndroidPhone } from "./android.ts";
+import { AndroidPhone, type PhoneOptions } from "./android.ts";
 import type { Conditions } from "./bottleneck.ts";
 import { instrumentScript } from "./instrument.ts";
 import { Person } from "./person.ts";
@@ -56,7 +56,7 @@ interface TestFixtures {
   /** Creates a user on a page that loads only the SDK. */
   sdkPerson: (name: string, options?: SDKPersonOptions) => Promise<SDKPerson>;
   /** Starts a browser with the Android profile; see `src/android.ts`. */
-  phone: (userAgent?: string) => Promise<AndroidPhone>;
+  phone: (options?: PhoneOptions) => Promise<AndroidPhone>;
   /** Whether all browsers have the Safari profile; see `src/safari.ts`. */
   safari: boolean;
   /** Options for a dedicated server, instead of the one shared by a worker's tests. */
@@ -145,8 +145,8 @@ export const test = base.extend<TestFixtures & Internals, WorkerFixtures>({
 
   phone: async ({}, use) => {
     const phones: AndroidPhone[] = [];
-    await use(async (userAgent) => {
-      const phone = await AndroidPhone.start(userAgent);
+    await use(async (options) => {
+      const phone = await AndroidPhone.start(options);
       phones.push(phone);
       return phone;
     });

@@ -72,7 +72,9 @@ func Watch(ctx context.Context, device Device, bindings Bindings, handler Handle
 	defer lose()
 	stalled := time.AfterFunc(stallTimeout, lose)
 	defer stalled.Stop()
-	bound := slices.Concat(bindings[remote.Press], bindings[remote.Whisper], bindings[remote.Mute], bindings[remote.Deafen])
+	bound := slices.Concat(
+		bindings[remote.Press], bindings[remote.Whisper], bindings[remote.Mute], bindings[remote.Deafen],
+	)
 	before := bound // a key that is down at the start toggles nothing
 	return poll(ctx, device, bound, func(down []Key) bool {
 		stalled.Reset(stallTimeout)
