@@ -7,6 +7,7 @@ import (
 	"context"
 	"encoding/json"
 	"io"
+	"maps"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -88,13 +89,16 @@ func (c *Client) Send(ctx context.Context, action Action) error {
 // Request is Send with a query. The state is nil outside voice and from an older server, and may come with an error.
 func (c *Client) Request(ctx context.Context, action Action, query url.Values) (*State, error) {
 	endpoint := url.URL{Scheme: c.Server.Scheme, Host: c.Server.Host, Path: "/v1/remote/" + string(action)}
-	endpoint.RawQuery = query.Encode()
+	all := make(url.Values)
+	maps.Copy(all, query)
 	if action == Press || action == Whisper {
-		endpoint.RawQuery = "hold=" + strconv.FormatInt(c.Hold.Milliseconds(), 10)
-		if ahead := c.ahead.Load(); ahead != nil { // a press that a stall has held up must not follow its release
-			endpoint.RawQuery += "&sent=" + strconv.FormatInt(time.Now().UnixMilli()+*ahead, 10)
-		}
+		all.Set("hold", strconv.FormatInt(c.Hold.Milliseconds(), 10))
 	}
+	// A request that a stall has held up must not undo a later one.
+	if ahead := c.ahead.Load(); ahead != nil {
+		all.Set("sent", strconv.FormatInt(time.Now().UnixMilli()+*ahead, 10))
+	}
+	endpoint.RawQuery = all.Encode()
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, endpoint.String(), http.NoBody)

@@ -15,7 +15,7 @@ type transport func(*http.Request) *http.Response
 
 func (f transport) RoundTrip(r *http.Request) (*http.Response, error) { return f(r), nil }
 
-func TestPressIsStampedWithTheServersClock(t *testing.T) {
+func TestActionsAreStampedWithTheServersClock(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		serverTime := func() string { return strconv.FormatInt(time.Now().Add(-time.Hour).UnixMilli(), 10) }
@@ -30,6 +30,7 @@ func TestPressIsStampedWithTheServersClock(t *testing.T) {
 		require.NoError(t, c.Send(t.Context(), Press))
 		time.Sleep(time.Minute)
 		require.NoError(t, c.Send(t.Context(), Press))
-		require.Equal(t, []string{"", serverTime()}, sent)
+		require.NoError(t, c.Send(t.Context(), Mute))
+		require.Equal(t, []string{"", serverTime(), serverTime()}, sent)
 	})
 }

@@ -34,8 +34,8 @@ const (
 type controlQuery struct {
 	// For `press` and `whisper`: the milliseconds until it ends by itself, 100 to 60,000. Defaults to 2,000.
 	Hold int `json:"hold,omitempty"`
-	// For `press` and `whisper`: when it was sent, in Unix milliseconds of the server's clock, which each response has in
-	// `Hubbub-Time`. One that arrives over a second later is ignored with 409.
+	// When it was sent, in Unix milliseconds of the server's clock, which each response has in `Hubbub-Time`. An action that
+	// could open the microphone is ignored with 409 if it arrives over a second later.
 	Sent int64 `json:"sent,omitempty"`
 	// For `set`: the mute state that is wanted.
 	Muted *bool `json:"muted,omitempty"`
@@ -80,6 +80,9 @@ func (s *Service) control(r *http.Request, header http.Header) error {
 		return err
 	}
 	c, query := command{User: user, Action: r.PathValue("action")}, r.URL.Query()
+	if mayOpenMicrophone(c.Action, query) && isLate(query) {
+		return wire.Conflict("the press took over a second to arrive")
+	}
 	switch c.Action {
 	case release:
 		return s.release(r.Context(), user).err()
@@ -109,12 +112,20 @@ func (s *Service) control(r *http.Request, header http.Header) error {
 	return s.route(r.Context(), at, c).err()
 }
 
-// holdOf returns the duration of a press, or an error if it is invalid or late.
-func holdOf(query url.Values) (time.Duration, error) {
-	sent, err := strconv.ParseInt(query.Get("sent"), 10, 64)
-	if err == nil && time.Since(time.UnixMilli(sent)) > maxPressAge {
-		return 0, wire.Conflict("the press took over a second to arrive")
+func mayOpenMicrophone(action string, query url.Values) bool {
+	if action == set {
+		return query.Get("muted") == "false" || query.Get("deafened") == "false"
 	}
+	return action != release && action != check
+}
+
+func isLate(query url.Values) bool {
+	sent, err := strconv.ParseInt(query.Get("sent"), 10, 64)
+	return err == nil && time.Since(time.UnixMilli(sent)) > maxPressAge
+}
+
+// holdOf returns the duration of a press.
+func holdOf(query url.Values) (time.Duration, error) {
 	given := query.Get("hold")
 	if given == "" {
 		return defaultHold, nil

@@ -54,7 +54,10 @@ func TestRemoteControlReachesOneSessionAndFailsClosed(t *testing.T) {
 		forgotten.In("garden")
 		time.Sleep(time.Second)
 		ada.MustJoin(client.JoinParams{Room: "tea", Muted: true})
-		for action, code := range map[string]int{"press?hold=60001": 400, "press?hold=soon": 400, "leave": 404, "press?sent=1": 409} {
+		for action, code := range map[string]int{
+			"press?hold=60001": 400, "press?hold=soon": 400, "leave": 404,
+			"press?sent=1": 409, "mute?sent=1": 409, "deafen?sent=1": 409, "set?muted=false&sent=1": 409,
+		} {
 			require.Equal(t, code, control(t, a, token, action), action)
 		}
 		for _, action := range []string{"press", "check", "release", "mute", "deafen"} {
