@@ -15,6 +15,7 @@
   import { oidcResult } from "./state/app/oidc-result.svelte";
   import { followDraftOwner } from "./state/home/draft-owner.svelte";
   import { aboveKeyboard } from "./ui/above-keyboard";
+  import { output } from "./audio/output";
   import SoundsBlocked from "./ui/SoundsBlocked.svelte";
   import ToastList from "./ui/ToastList.svelte";
   import LoadingScreen from "./ui/LoadingScreen.svelte";
@@ -46,6 +47,7 @@
 
   const voice = $derived(chunks.voice.module);
   $effect(() => voice?.followDevices(page, () => navigation.session?.voice));
+  $effect(() => void ((home.open || preferences.reachable) && output.probe()));
   const Home = $derived(chunks.home.module?.default);
   const GlobalDialogs = $derived(chunks.dialogs.module?.default);
   /** A room or call keeps its own view until the signed-in one is there, and if that fails to load. */

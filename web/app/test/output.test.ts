@@ -81,6 +81,14 @@ test("the latest alert of each kind waits for a click, and the page can ask for 
   expect(output.isBlocked).toBe(false);
 });
 
+test("a page that could not ring finds that out before a call comes", async () => {
+  output.probe();
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect(output.isBlocked).toBe(true);
+  await click();
+  expect([output.isBlocked, made.map(({ state }) => state)]).toEqual([false, ["suspended"]]);
+});
+
 test("an alert plays without a click where the browser allows it", async () => {
   const ring = vi.fn();
   inGesture = true; // as with a granted microphone, or a site that the user visits often

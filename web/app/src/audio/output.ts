@@ -164,6 +164,16 @@ export class Output {
     else release();
   }
 
+  /**
+   * Sets `isBlocked` now if a ring would need a click, while the user may still be looking. A phone rings only while the
+   * page is visible, and on Android no output may open before the microphone.
+   */
+  probe(): void {
+    const isPhone = /Android|iPhone|iPad/u.test(navigator.userAgent);
+    const isUntouched = !this.hasRun && navigator.userActivation?.hasBeenActive !== true;
+    if (isUntouched && !isPhone) void this.alert("probe", () => undefined);
+  }
+
   #setBlocked(isBlocked: boolean): void {
     if (isBlocked === this.isBlocked) return;
     this.isBlocked = isBlocked;
