@@ -2,7 +2,7 @@ import { expect, test, vi } from "vitest";
 import { KeyGuard } from "../src/keylink/guard.js";
 import { secretIn } from "../src/keylink/secret-links.js";
 
-const tokenOf = (claims: object) => `e30.${btoa(JSON.stringify(claims)).replaceAll("=", "")}.c2ln`;
+const tokenOf = (claims: object) => `eyJhbGciOiJIUzI1NiJ9.${btoa(JSON.stringify(claims)).replaceAll("=", "")}.c2ln`;
 const pairing = "https://voice.example/#ptt=hbr_dS1hZGE.Zk3pQ7xLm9aB2cVt8RhQ";
 const device = "hbd_Zk3pQ7xLm9aB2cVt8RhQZk3pQ7x";
 
@@ -11,6 +11,8 @@ test.each([
   [pairing.replace("_", "\\_"), "pairing"],
   [`https://mail.example/?to=${encodeURIComponent(pairing)}`, "pairing"],
   [device, "sign_in"],
+  [`<hubbub-room token="${tokenOf({ sub: "ada" })}">`, "sign_in"],
+  [`use ${tokenOf({ sub: "ada" })}.`, "sign_in"],
   [`https://voice.example/r/tea#token=${tokenOf({ sub: "ada" })}`, "sign_in"],
   [`https://voice.example/r/tea#token=${tokenOf({ hubbub: { room: "tea" } })}`, undefined],
   ["https://shop.example/?token=abc.def", undefined],

@@ -3,7 +3,7 @@ import { claimsOf } from "../core/token-claims.js";
 /**
  * What lets its reader act as somebody else:
  * - `pairing`: a pairing link of `hubbub-ptt`, or its token, which can unmute its user
- * - `sign_in`: a device's or bot's token, or a link with one user's access token
+ * - `sign_in`: a device's or bot's token, or one user's access token
  *
  * Invitations and sign-up links are meant to be passed on. For the keys of encrypted rooms, see `hasRoomKey`.
  */
@@ -15,7 +15,7 @@ const SECRETS: readonly { kind: SecretKind; isIn: (text: string) => boolean }[] 
   { kind: "sign_in", isIn: (text) => /hbd_[\w.-]{20}/u.test(text) },
   {
     kind: "sign_in",
-    isIn: (text) => [...text.matchAll(/token=([\w.-]+)/gu)].some(([, token]) => claimsOf(token!)?.sub),
+    isIn: (text) => [...text.matchAll(/\beyJ[\w.-]+/gu)].some(([token]) => claimsOf(token)?.sub),
   },
 ];
 

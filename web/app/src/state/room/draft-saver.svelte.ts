@@ -1,5 +1,5 @@
 import { untrack } from "svelte";
-import { isWhisperCommand, mayHoldKey } from "../../text/private-text";
+import { isWhisperCommand, mayHoldSecret } from "../../text/private-text";
 import type { Entry } from "../../text/timeline";
 import { maxDraftLength, type Draft, type Drafts } from "../app/drafts";
 import type { VoiceClient } from "../app/voice-client";
@@ -114,7 +114,7 @@ export class DraftSaver {
     }
     this.#paused = false;
     // The last storable version stays meanwhile.
-    if (draft.length > maxDraftLength || mayHoldKey(draft)) return false;
+    if (draft.length > maxDraftLength || mayHoldSecret(draft)) return false;
 
     const stored = this.#drafts.get(this.#key) ?? empty;
     let next: Content = { text: draft, reply: replying?.seq ?? this.#reply };

@@ -1,4 +1,4 @@
-import { mayHoldKey } from "../../text/private-text";
+import { mayHoldSecret } from "../../text/private-text";
 import type { Entry } from "../../text/timeline";
 import { maxDraftLength, type Drafts } from "../app/drafts";
 
@@ -41,7 +41,7 @@ export class EditSaver {
 
   /** Returns whether the edit was stored. */
   store(edit: Edit): boolean {
-    return edit.text.length <= maxDraftLength && !mayHoldKey(edit.text) && this.#drafts.set(this.key, edit);
+    return edit.text.length <= maxDraftLength && !mayHoldSecret(edit.text) && this.#drafts.set(this.key, edit);
   }
 
   delete(): void {

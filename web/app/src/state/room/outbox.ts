@@ -1,5 +1,5 @@
 import type { ConversationTimeline, RoomTimeline, TimelinePost } from "@hubbub/client";
-import { isWhisperCommand, mayHoldKey } from "../../text/private-text";
+import { isWhisperCommand, mayHoldSecret } from "../../text/private-text";
 import { maxDraftLength, type Drafts } from "../app/drafts";
 
 export type SendingTimeline = ConversationTimeline | RoomTimeline;
@@ -89,5 +89,5 @@ export class Outbox {
 }
 
 function isStorable(text: string): boolean {
-  return text !== "" && text.length <= maxDraftLength && !mayHoldKey(text) && !isWhisperCommand(text);
+  return text !== "" && text.length <= maxDraftLength && !mayHoldSecret(text) && !isWhisperCommand(text);
 }
