@@ -218,7 +218,7 @@ describe("an account's conversation", () => {
     expect([shown.draft, shown.editing?.seq]).toEqual(["Coffee?", 1]);
   });
 
-  const pairing = "https://voice.example/#ptt=hbr_dS1hZGE.Zk3pQ7xLm9aB2cVt8RhQ";
+  const pairing = "https://voice.example/#ptt=hbr_dS1hZGE.n4Wc8YtE1uHs6DjKf0Xo";
   test.each([link, link.slice(0, -3), pairing])("text with %s stays in memory", async (address) => {
     const chat = await openTab();
     server.answers["post"] = refuse;

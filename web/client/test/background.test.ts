@@ -1,22 +1,24 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { Emitter } from "../src/core/emitter.js";
+import { BackgroundAudio } from "../src/media/background-audio.js";
 import { Background } from "../src/media/background.js";
 import { showOnLockScreen } from "../src/voice/lock-screen.js";
 import type { SeatRoom } from "../src/voice/types.js";
 
-const graph = vi.hoisted(() => ({ open: 0, keepsAlive: false, isSilent: false, alerts: 0 }));
-vi.mock("../src/media/background-audio.js", () => ({
-  BackgroundAudio: class {
-    constructor() {
-      graph.open++;
-    }
-    preventFreezing = () => (graph.keepsAlive = true);
-    isDigitalSilence = () => graph.isSilent;
-    playAlert = () => graph.alerts++;
-    resume = () => {};
-    close = () => graph.open--;
-  },
-}));
+const graph = { open: 0, keepsAlive: false, isSilent: false, alerts: 0 };
+
+class CountedContext {
+  readonly state = "running";
+
+  constructor() {
+    graph.open++;
+  }
+
+  close(): Promise<void> {
+    graph.open--;
+    return Promise.resolve();
+  }
+}
 
 const DEVICES = {
   android: { userAgent: "Mozilla/5.0 (Linux; Android 10; K)" },
@@ -30,11 +32,17 @@ function show(visibilityState: "visible" | "hidden"): void {
 
 beforeEach(() => {
   vi.useFakeTimers();
-  vi.stubGlobal("AudioContext", Object);
+  vi.stubGlobal("AudioContext", CountedContext);
+  vi.spyOn(BackgroundAudio.prototype, "preventFreezing").mockImplementation(() => void (graph.keepsAlive = true));
+  vi.spyOn(BackgroundAudio.prototype, "isDigitalSilence").mockImplementation(() => graph.isSilent);
+  vi.spyOn(BackgroundAudio.prototype, "playAlert").mockImplementation(() => void graph.alerts++);
   vi.stubGlobal("document", Object.assign(new EventTarget(), { visibilityState: "visible" }));
   Object.assign(graph, { open: 0, keepsAlive: false, isSilent: false, alerts: 0 });
 });
-afterEach(() => void vi.useRealTimers());
+afterEach(() => {
+  vi.useRealTimers();
+  vi.restoreAllMocks();
+});
 
 describe("a hidden page", () => {
   function hide(on: keyof typeof DEVICES) {

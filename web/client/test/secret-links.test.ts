@@ -3,8 +3,8 @@ import { KeyGuard } from "../src/keylink/guard.js";
 import { secretIn } from "../src/keylink/secret-links.js";
 
 const tokenOf = (claims: object) => `eyJhbGciOiJIUzI1NiJ9.${btoa(JSON.stringify(claims)).replaceAll("=", "")}.c2ln`;
-const pairing = "https://voice.example/#ptt=hbr_dS1hZGE.Zk3pQ7xLm9aB2cVt8RhQ";
-const device = "hbd_Zk3pQ7xLm9aB2cVt8RhQZk3pQ7x";
+const pairing = "https://voice.example/#ptt=hbr_dS1hZGE.n4Wc8YtE1uHs6DjKf0Xo";
+const device = "hbd_n4Wc8YtE1uHs6DjKf0Xob7Gi2Mr";
 
 test.each([
   [`try this: ${pairing}`, "pairing"],
