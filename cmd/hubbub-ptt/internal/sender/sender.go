@@ -180,6 +180,9 @@ func (s *Sender) sendToggle(ctx context.Context, t toggle) {
 func (s *Sender) sendState(ctx context.Context) {
 	sentSilence := s.sendSilence(ctx)
 	// The whisper first: it withholds the microphone that a press opens.
+	if !s.whisper.down.Load() {
+		s.status.warnedWhisper = false
+	}
 	sentWhisper := s.sendKey(ctx, &s.whisper)
 	sentTalk := s.sendKey(ctx, &s.talk)
 	if !sentSilence && !sentWhisper && !sentTalk {
@@ -191,8 +194,15 @@ func (s *Sender) sendKey(ctx context.Context, key *heldKey) (sent bool) {
 	switch {
 	case key.down.Load():
 		isRenewal := key.isLeased()
+		if key.press == remote.Whisper && s.status.failures > 0 {
+			s.status.whisperFailed() // without waiting for another timeout
+		}
 		response := s.send(ctx, key.press, nil)
 		key.expires = time.Now().Add(lease)
+		isOutsideVoice := response.code == http.StatusConflict && response.state == nil
+		if key.press == remote.Whisper && response.err != nil && !isOutsideVoice {
+			s.status.whisperFailed()
+		}
 		if key.press == remote.Press && !isRenewal {
 			s.status.pressed(response.state)
 		}

@@ -162,6 +162,20 @@ func TestMuteKeyOfAnOutageHoldsUntilTheSessionIsMuted(t *testing.T) {
 	})
 }
 
+func TestWhisperKeyOfAnOutageWarnsOncePerPress(t *testing.T) {
+	run(t, func(t *testing.T, f *fixture) {
+		f.respond(errRefused)
+		f.after(time.Minute)
+		for range 2 {
+			f.Hold(remote.Whisper, true)
+			_, messages := f.after(10 * time.Second)
+			assert.Equal(t, []string{"\aThe whisper key does not work right now. The room may hear you."}, messages)
+			f.Hold(remote.Whisper, false)
+			f.after(time.Second)
+		}
+	})
+}
+
 func TestOnlyAMuteIsRepeated(t *testing.T) {
 	for name, c := range map[string]struct {
 		before *remote.State

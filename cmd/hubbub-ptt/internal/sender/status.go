@@ -16,6 +16,8 @@ type status struct {
 	refusal   string
 	// warnedOpen is set from a press that has found an open microphone until one that has not.
 	warnedOpen bool
+	// warnedWhisper is set from a failure of the whisper key until it is released.
+	warnedWhisper bool
 }
 
 func (s *status) update(action remote.Action, response result) {
@@ -44,6 +46,14 @@ func (s *status) update(action remote.Action, response result) {
 	case response.err == nil && action != remote.Check:
 		s.refusal = ""
 	}
+}
+
+// whisperFailed warns a user who believes that the room does not hear them.
+func (s *status) whisperFailed() {
+	if !s.warnedWhisper {
+		s.report("\aThe whisper key does not work right now. The room may hear you.")
+	}
+	s.warnedWhisper = true
 }
 
 // pressed warns a user who believes that they are heard only while they hold the key.
