@@ -122,6 +122,20 @@ test("accepting a call leaves the room and offers to return", async () => {
   expect(calls.outcome).toMatchObject({ kind: "ended", person: bob, duration: 65_000, back: "tea" });
 });
 
+test.each([
+  ["before it is placed", false],
+  ["while it rings", true],
+])("after a mute %s, a call starts muted: %s", async (_, isWhileRinging) => {
+  const session = sessionIn(page, new Room(), connectionTo(client));
+  navigation.go({ kind: "room", session });
+  if (!isWhileRinging) await session.voice.toggleMuted();
+  await place();
+  if (isWhileRinging) await session.voice.toggleMuted();
+  becomes(outgoing, "accepted");
+  await vi.advanceTimersByTimeAsync(0);
+  expect(client.join.mock.lastCall).toMatchObject([outgoing.room, { muted: isWhileRinging }]);
+});
+
 test("a call keeps the room's deafen for the way back, and a reload does not leave push-to-talk open", async () => {
   const enter = () => sessionIn(page, new Room(), connectionTo(client));
   navigation.go({ kind: "room", session: enter() });
