@@ -110,9 +110,12 @@ describe("the lock screen", () => {
     const mediaSession = { metadata, playbackState: "none", setActionHandler: handlers.set.bind(handlers) };
     vi.stubGlobal("navigator", { ...DEVICES.iPhone, mediaSession });
     vi.stubGlobal("MediaMetadata", Object);
-    const room = Object.assign(new Emitter(), { muted: false, publishing: { deafened: false } });
+    const room = Object.assign(new Emitter<{ muted: () => void }>(), { muted: false, publishing: { deafened: false } });
     const hangUp = vi.fn();
-    const setMuted = (muted: boolean) => (room.muted = muted);
+    const setMuted = (muted: boolean) => {
+      room.muted = muted;
+      room["emit"]("muted");
+    };
     const stop = showOnLockScreen(room as unknown as SeatRoom, { title: "Tea", setMuted, hangUp });
     return { mediaSession, room, hangUp, stop, press: (action: string) => handlers.get(action)?.() };
   }

@@ -39,19 +39,23 @@ export function showOnLockScreen(room: SeatRoom, { title, setMuted, hangUp }: Lo
   };
   const show = () => {
     session.playbackState = room.muted ? "paused" : "playing";
+    isPaused &&= room.muted;
     // Only while hidden, where the notification is needed.
     if (document.visibilityState === "hidden") return void player?.play().catch(() => undefined);
     player?.pause();
-    isPaused = false;
+  };
+  const visibilityChanged = () => {
+    if (document.visibilityState !== "hidden") isPaused = false; // the user now relies on the page's own button
+    show();
   };
   session.metadata = metadata;
   for (const [action, handler] of Object.entries(actions)) setHandler(session, action, handler);
-  document.addEventListener("visibilitychange", show);
+  document.addEventListener("visibilitychange", visibilityChanged);
   const stopShowing = room.on("muted", show);
   show();
   return () => {
     stopShowing();
-    document.removeEventListener("visibilitychange", show);
+    document.removeEventListener("visibilitychange", visibilityChanged);
     if (player) closePlayer(player);
     if (session.metadata !== metadata) return; // the page has taken it over
     for (const action of Object.keys(actions)) setHandler(session, action, null);
