@@ -10,6 +10,7 @@ import (
 	"hubbub/api/records"
 	"hubbub/room"
 	"hubbub/room/live"
+	"hubbub/service/admin/moderation"
 	"hubbub/service/admin/timeouts"
 	"hubbub/service/voice/lobby"
 	"hubbub/service/voice/moves"
@@ -46,6 +47,7 @@ func newRooms(b *base, users userArea, hooks webhooks, speech speechArea) roomAr
 		Blocks:        users.privacy.BlockedIDs,
 		Left:          func(room, user string) { b.back.userLeft.emit(departure{room, user}) },
 		SeatChanged:   b.back.seatChanged.emit,
+		SeatMuted:     func(seat *live.Seat, name string) { seat.Notify(moderation.MutedFrame(name)) },
 		RetiredKeys:   retired,
 		Transcriber:   speech.captions.Transcriber(),
 		Recorder:      b.back.recorder.get,

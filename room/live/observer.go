@@ -57,7 +57,12 @@ func (r *liveRoom) observeMute(c *replica.Command) {
 	if c.Kind != replica.Moderate || c.Moderation == nil {
 		return
 	}
-	report := func(m *member) { r.rooms.observe(func(o Observer) { o.MutedByModerator(m.seat) }) }
+	report := func(m *member) {
+		r.rooms.observe(func(o Observer) { o.MutedByModerator(m.seat) })
+		if muted := r.rooms.cfg.SeatMuted; muted != nil {
+			muted(m.seat, r.name)
+		}
+	}
 	switch c.Moderation.Action {
 	case room.Mute, room.ServerMute:
 		if m := r.members[c.Moderation.Target]; m != nil {

@@ -58,6 +58,8 @@ type Config struct {
 	// SeatChanged is called, under the room lock, when a local session's participant has changed or left, or its room
 	// has changed who may invite. It must not block, and may be nil.
 	SeatChanged func(*Seat)
+	// SeatMuted is called like [Observer.MutedByModerator]. It may be nil.
+	SeatMuted func(seat *Seat, room string)
 	// RetiredKeys may be nil.
 	RetiredKeys RetiredKeys
 	// EventSink may be nil.

@@ -60,6 +60,17 @@ type moderationResult struct {
 	Unsaved bool `json:"unsaved,omitempty"`
 }
 
+type mutedByHostEvent struct {
+	Room string `json:"room"`
+}
+
+// A host has muted this participant, also if they were muted already. A client that has muted them only for a while must
+// not unmute them by itself.
+const noticeMuted wire.Notice[mutedByHostEvent] = "muted_by_host"
+
+// MutedFrame returns the notification for a participant whom a host has muted.
+func MutedFrame(name string) []byte { return noticeMuted.Frame(mutedByHostEvent{Room: name}) }
+
 // saveTimeout limits the wait for the database.
 const saveTimeout = time.Second
 

@@ -142,6 +142,7 @@ func (s *Service) Module() module.Module {
 			caller.ServeInline[objects.Interior]("inspect_room", policy.Moderate, s.inspectRoom, wire.LargeResponse),
 			caller.ServeInline[inviteResult]("invite", policy.Invite, s.invite),
 		},
+		Notifications: []wire.NotificationSpec{noticeMuted.Spec()},
 	}
 }
 

@@ -31,6 +31,17 @@ func TestModerateRequiresHostAndValidParams(t *testing.T) {
 	})
 }
 
+func TestHostsMuteIsReportedToAParticipantWhoIsMutedAlready(t *testing.T) {
+	inprocess.Test(t, nil, func(t *testing.T, s *inprocess.Server) {
+		host, ada := s.Guest(t, "Host").In("tea"), s.Guest(t, "Ada").In("tea")
+		ada.MustUpdate(client.Change{Muted: new(true)})
+		host.MustModerate(client.Order{Participant: ada.ID(), Action: "mute"})
+		host.MustCall("mute_everyone", object{}, nil)
+		require.Len(t, testclient.Received[struct{}](ada, "muted_by_host"), 2)
+		require.Empty(t, testclient.Received[struct{}](host, "muted_by_host"))
+	})
+}
+
 func TestRemoveClosesWith4003AndAllowsRejoinButNotResume(t *testing.T) {
 	inprocess.Test(t, nil, func(t *testing.T, s *inprocess.Server) {
 		host := s.Guest(t, "Host").In("tea")

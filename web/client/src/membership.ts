@@ -30,6 +30,8 @@ export interface MembershipParts {
   claim: number | undefined;
   /** The user has entered the room `to` in another session, and the server has taken us out of this one. */
   displaced: (to: string) => void;
+  /** A host has muted the user, who is muted. */
+  keptMuted: () => void;
   /** The room's name. */
   name: string;
   audio: RoomAudio;
@@ -206,6 +208,7 @@ export class Membership {
     if (link !== this.#link || this.#left) return;
     const [method, params] = notification;
     if (method === "voice_moved") this.#parts.displaced(params.room);
+    else if (method === "muted_by_host") this.#mutedByHost();
     else if (method === "sound_thinned") this.#parts.emit("soundThinned", params.most);
     else if (method === "slots") this.#parts.audio.media.setSlots(params.slots);
     else if (method === "layers") this.#parts.video.setLayers(params.source, params.wanted, params.bitrate);
@@ -360,6 +363,11 @@ export class Membership {
     if (participant.id !== this.#selfId) return participant;
     this.#mute.receive(participant.muted);
     return participant.muted === this.muted ? participant : { ...participant, muted: this.muted };
+  }
+
+  #mutedByHost(): void {
+    this.#mute.receiveHostMute();
+    if (this.muted) this.#parts.keptMuted();
   }
 
   #applyMute(muted: boolean): void {

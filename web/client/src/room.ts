@@ -60,8 +60,8 @@ export class Room extends RoomHosting {
   readonly captions: Captions;
   /** @internal Receives the text whispers of an encrypted room. */
   onwhisper: (whisper: Whisper) => void = () => {};
-  /** @internal Called before each mute that the application or an absence causes, also if the user is muted already. */
-  onmute: (cause: "application" | "absence") => void = () => {};
+  /** @internal Called before each mute that the application or an absence causes, and for a host's if the user is muted. */
+  onmute: (cause: "application" | "absence" | "host") => void = () => {};
   /** @internal The device's own track, if `microphone` is made from it. */
   microphoneDevice: () => MediaStreamTrack | null = () => null;
   /** @internal Those who hear the microphone through a voice whisper. */
@@ -182,6 +182,7 @@ export class Room extends RoomHosting {
       name,
       takeOver: options.takeOver === true,
       claim: options.claim,
+      keptMuted: () => this.onmute("host"),
       displaced: (to) => this.close("replaced", displacedTo(to)),
       captions: this.captions,
       audio: this.audio,

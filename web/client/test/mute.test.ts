@@ -69,6 +69,16 @@ describe("Mute", () => {
     expect(sent).toEqual([true, false]);
   });
 
+  it("stays muted after a withheld time in which a host has muted", async () => {
+    const m = mute(false);
+    m.withhold(true);
+    await reply();
+    m.receiveHostMute();
+    m.withhold(false);
+    await vi.advanceTimersByTimeAsync(10 * delay);
+    expect([m.muted, sent, changes]).toEqual([true, [true], [true]]);
+  });
+
   it("stays muted after a withheld time in which the user has muted", async () => {
     const m = mute(false);
     m.withhold(true);

@@ -123,6 +123,7 @@ describe("a speaker", () => {
     ["the hook", ({ microphone }) => microphone.setEnabled(false)],
     ["the page's own code", ({ room }) => room?.setMuted(true)],
     ["a demotion", () => page.server.connection.notify("participant_updated", demotion())],
+    ["a host", () => page.server.connection.notify("muted_by_host", { room: "lounge" })],
     ["hours of sleep", () => vi.setSystemTime(Date.now() + 8 * 3_600_000)],
   ])("stays muted if %s mutes them during the prompt", async (_, mute) => {
     page.promptFor(20_000);

@@ -1331,6 +1331,10 @@ export interface MovedEvent {
   readonly resume?: string;
 }
 
+export interface MutedByHostEvent {
+  readonly room: string;
+}
+
 export interface NegotiateResult {
   readonly answer: string;
   readonly slots: readonly Slot[];
@@ -5039,6 +5043,11 @@ export interface Notices {
    * connection stays open.
    */
   readonly voice_moved: VoiceMovedEvent;
+  /**
+   * A host has muted this participant, also if they were muted already. A client that has muted
+   * them only for a while must not unmute them by itself.
+   */
+  readonly muted_by_host: MutedByHostEvent;
   /**
    * A host asks the client to move: `leave` the current room and `join` the other. Only sent to
    * clients that connect with `moves`.

@@ -46,6 +46,11 @@ export class Mute {
     if (!this.#muted) this.#sync().catch(() => undefined); // retried on the next notification
   }
 
+  /** A host has muted the user. While they are withheld, the roster does not show that. */
+  receiveHostMute(): void {
+    if (this.#withheld && !this.#muted) this.#adopt();
+  }
+
   /** Applies the state from the server's roster. */
   receive(muted: boolean): void {
     this.#atServer = muted;

@@ -72,7 +72,7 @@ export class SeatMute {
     this.#isApplying = false;
   }
 
-  #requested(cause: "application" | "absence"): void {
+  #requested(cause: "application" | "absence" | "host"): void {
     if (this.#isApplying || !this.#room) return;
     if (cause === "application") this.choose(true);
     else this.silence();

@@ -27,7 +27,7 @@ export type SeatRoom = Pick<
   | "resumePlayback"
 > & {
   readonly hasLeft?: boolean;
-  onmute?: (cause: "application" | "absence") => void;
+  onmute?: (cause: "application" | "absence" | "host") => void;
 };
 
 /** What the controller needs of a `Client`. */
