@@ -132,7 +132,7 @@
 
 <PendingConfirmation />
 
-{#if !navigation.session?.transport.playbackBlocked}<SoundsBlocked />{/if}
+{#if !navigation.session?.transport.playbackBlocked && !calls.incoming[0]}<SoundsBlocked />{/if}
 
 {#if voice}<voice.MiniPlayer />{/if}
 
