@@ -16,6 +16,18 @@ func (s *Seat) BecomeAgent() error {
 	return nil
 }
 
+// IsStaying reports whether the session has a participant that is not about to be removed.
+func (s *Seat) IsStaying() bool {
+	m := s.current()
+	if m == nil {
+		return false
+	}
+	m.room.mu.Lock()
+	defer m.room.mu.Unlock()
+	_, err := m.room.check(m, s)
+	return err == nil && !m.isDeparting
+}
+
 // adapt gives the join of an agent its media and its mark.
 func (s *Seat) adapt(j *JoinRequest) error {
 	if !s.agent.Load() {

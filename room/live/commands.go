@@ -184,7 +184,7 @@ func (s *Seat) Leave(ctx context.Context, name string) bool {
 		if _, err := m.room.check(m, s); err != nil {
 			return nil, err
 		}
-		m.stopForwarding()
+		m.depart()
 		return s.requestFor(m, replica.Leave), nil
 	})
 	m.room.do(func() {

@@ -50,7 +50,7 @@ func (r *liveRoom) broadcastEvents(events []room.Event, except *member) {
 		}
 		// Stop forwarding before announcing the leave, because closing the media takes longer.
 		if gone := r.members[e.Participant.ID]; e.Kind == room.Left && gone != nil {
-			gone.stopForwarding()
+			gone.depart()
 		}
 		if r.snapshot.replica == r.replica {
 			r.snapshot.apply(e, r.rooms.cfg.Encoder)

@@ -212,6 +212,12 @@ func (m *member) applyPermissions(p room.Participant) {
 // stopForwarding blocks a member's audio and video.
 func (m *member) stopForwarding() { m.forward(false, false, false) }
 
+// depart is stopForwarding for a member that is about to be removed.
+func (m *member) depart() {
+	m.isDeparting = true
+	m.stopForwarding()
+}
+
 func (m *member) forward(audio, screenAudio, video bool) {
 	switch {
 	case m.peer == nil:

@@ -22,6 +22,8 @@ type member struct {
 	who     room.JoinRequest // of the last join
 	blocked []string         // see Config.Blocks
 	drafts  drafts
+
+	isDeparting bool // it is about to be removed
 }
 
 // joining is a join in progress.

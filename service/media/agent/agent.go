@@ -32,6 +32,8 @@ type Seat interface {
 	BecomeAgent() error
 	// Peer returns the participant's media, or nil.
 	Peer() *sfu.Peer
+	// IsStaying reports whether the session has a participant that is not about to be removed.
+	IsStaying() bool
 }
 
 // Conn is an agent's WebSocket; see [wire.Conn]. No method blocks.

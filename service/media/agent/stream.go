@@ -134,7 +134,7 @@ func (st *stream) tick(v *visit, skipped int) {
 		return
 	}
 	if !v.peer.IsPublishing() {
-		st.drop(v.voice.clear(), whileMuted)
+		st.dropUnforwarded(v.voice.clear())
 	}
 	if v.held > 0 && len(st.seat.Participants()) > 1 {
 		if v.held--; v.peer.Router().IsConnecting() {
@@ -175,7 +175,7 @@ func (st *stream) receive(frame []byte) {
 	case v == nil:
 		st.drop(len(frame), outsideRoom)
 	case !v.peer.IsPublishing():
-		st.drop(len(frame), whileMuted)
+		st.dropUnforwarded(len(frame))
 	case len(v.voice.queue)+len(frame) > maxQueued:
 		st.drop(len(frame), queueFull)
 	default:
@@ -206,6 +206,17 @@ func (st *stream) refuse(found string) {
 func (st *stream) drop(bytes int, reason string) {
 	if bytes > 0 {
 		st.conn.Send(noticeDropped.Frame(audioDroppedEvent{st.millis(bytes), reason}))
+	}
+}
+
+// dropUnforwarded is drop for a peer that is not publishing. A room also stops that just before it removes a participant.
+func (st *stream) dropUnforwarded(bytes int) {
+	switch {
+	case bytes == 0:
+	case st.seat.IsStaying():
+		st.drop(bytes, whileMuted)
+	default:
+		st.drop(bytes, outsideRoom)
 	}
 }
 
