@@ -15,8 +15,6 @@
   import { oidcResult } from "./state/app/oidc-result.svelte";
   import { followDraftOwner } from "./state/home/draft-owner.svelte";
   import { aboveKeyboard } from "./ui/above-keyboard";
-  import { output } from "./audio/output";
-  import SoundsBlocked from "./ui/SoundsBlocked.svelte";
   import ToastList from "./ui/ToastList.svelte";
   import LoadingScreen from "./ui/LoadingScreen.svelte";
   import { actionOf } from "./ui/shortcuts";
@@ -47,7 +45,6 @@
 
   const voice = $derived(chunks.voice.module);
   $effect(() => voice?.followDevices(page, () => navigation.session?.voice));
-  $effect(() => void ((home.open || preferences.reachable) && output.probe()));
   const Home = $derived(chunks.home.module?.default);
   const GlobalDialogs = $derived(chunks.dialogs.module?.default);
   /** A room or call keeps its own view until the signed-in one is there, and if that fails to load. */
@@ -56,7 +53,7 @@
     const signedIn = home.open || home.opening;
     const beyondLobby = signedIn || route.kind !== "lobby";
     if (signedIn) void chunks.home.load();
-    if (beyondLobby || dialog.open || pages.open || calls.busy) void chunks.voice.load();
+    if (beyondLobby || dialog.open || pages.open || calls.busy || preferences.reachable) void chunks.voice.load();
     if (beyondLobby || globalDialogs.open || oidcResult.outcome || location.pathname === "/join")
       void chunks.dialogs.load();
   });
@@ -132,7 +129,9 @@
 
 <PendingConfirmation />
 
-{#if !navigation.session?.transport.playbackBlocked && !calls.incoming[0]}<SoundsBlocked />{/if}
+{#if voice && !navigation.session?.transport.playbackBlocked && !calls.incoming[0]}
+  <voice.SoundsBlocked expectsCalls={home.open || preferences.reachable} />
+{/if}
 
 {#if voice}<voice.MiniPlayer />{/if}
 

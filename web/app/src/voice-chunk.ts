@@ -8,3 +8,4 @@ export { default as TextRoom } from "./room/TextRoom.svelte";
 export { default as Pages } from "./settings/Pages.svelte";
 export { Session } from "./state/room/session.svelte";
 export { followDevices } from "./state/room/device-follower.svelte";
+export { default as SoundsBlocked } from "./ui/SoundsBlocked.svelte";

@@ -3,7 +3,9 @@
   import { usePage } from "../state/context";
 
   /** Asks for a click while a sound waits for one. Any click or key lets the output start. */
+  let { expectsCalls }: { expectsCalls: boolean } = $props();
   const { language } = usePage();
+  $effect(() => void (expectsCalls && output.probe()));
   let isBlocked = $state(output.isBlocked);
   $effect(() => {
     output.onblockedchange = () => (isBlocked = output.isBlocked);
