@@ -13,7 +13,7 @@ export interface MuteHandlers {
 export class Mute {
   readonly #handlers: MuteHandlers;
   #muted: boolean;
-  /** The server is told that the user is muted, although they have not muted. */
+  /** The user is reported to the server as muted, although they have not muted. */
   #withheld = false;
   #atServer: boolean;
   #sending: Promise<void> | undefined;
