@@ -37,7 +37,8 @@ type Nodes struct {
 	keys     [][]byte
 	socket   net.PacketConn // for links
 	rooms    Rooms
-	handlers map[string]rpc.Handler // by kind of request
+	handlers map[string]rpc.Handler      // by kind of request
+	streams  map[string]func(rpc.Stream) // by kind of stream; other kinds go to rooms
 	departed departureLog
 	missed   *backlog // nil on a standalone node
 
@@ -127,8 +128,8 @@ func (n *Nodes) Start(rooms Rooms) (err error) {
 	n.watching.Go(func() { n.pauses.Run(ctx) })
 	cfg := link.Config{
 		Self: n.self, Socket: n.socket, Address: n.Members.Address, Keys: n.keys,
-		Handler: incoming{Rooms: rooms, handlers: n.handlers}, ConnectionLost: n.departed.record, Logger: n.log,
-		LastPause: n.LastPause,
+		Handler:        incoming{Rooms: rooms, handlers: n.handlers, streams: n.streams},
+		ConnectionLost: n.departed.record, Logger: n.log, LastPause: n.LastPause,
 	}
 	if n.Members.cfg.LongTimeouts {
 		cfg.IdleTimeout = time.Minute

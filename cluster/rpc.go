@@ -17,6 +17,7 @@ const kindDirectory = "ask"
 type incoming struct {
 	Rooms
 	handlers map[string]rpc.Handler
+	streams  map[string]func(rpc.Stream)
 }
 
 var _ link.Handler = incoming{}
@@ -27,6 +28,35 @@ func (in incoming) ServeRequest(ctx context.Context, from node.Process, kind str
 		return handle(ctx, from, body)
 	}
 	return nil, &rpc.RemoteError{Code: rpc.CodeUnknownKind, Text: fmt.Sprintf("unknown request kind %q", kind)}
+}
+
+// ServeStream implements link.Handler.
+func (in incoming) ServeStream(ctx context.Context, s *link.Stream) {
+	if serve := in.streams[s.Kind()]; serve != nil {
+		serve(s)
+		return
+	}
+	in.Rooms.ServeStream(ctx, s)
+}
+
+// RegisterStream implements [rpc.Streams].
+func (n *Nodes) RegisterStream(kind string, serve func(rpc.Stream)) {
+	if n.streams == nil {
+		n.streams = make(map[string]func(rpc.Stream))
+	}
+	n.streams[kind] = serve
+}
+
+// OpenStream implements [rpc.Streams].
+func (n *Nodes) OpenStream(ctx context.Context, to node.Process, kind string) (rpc.Stream, error) {
+	if n.IsStandalone() {
+		return nil, errStandalone
+	}
+	stream, err := n.Links.Open(ctx, to, kind)
+	if err != nil {
+		return nil, err
+	}
+	return stream, nil
 }
 
 // Register implements [rpc.Peers].

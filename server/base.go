@@ -93,6 +93,8 @@ func newEndpoint(b *base, rooms roomArea) *signaling.Server {
 		Tracer:      b.cfg.Tracer,
 		Logger:      b.log,
 
+		WebSockets:       b.cfg.SFU.WebSockets(),
+		WebSocketFirst:   b.cfg.WebSocketFirst,
 		NoEncryptedRooms: b.cfg.NoEncryptedRooms,
 	})
 	b.back.sessions.set(endpoint.Sessions())

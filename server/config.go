@@ -62,6 +62,8 @@ type Config struct {
 	Logger      *slog.Logger
 	// ICEServers returns the TURN servers and credentials for a user. It may be nil.
 	ICEServers func(user string) []turn.ICEServer
+	// WebSocketFirst tells clients to start with voice over a WebSocket, if the SFU has that.
+	WebSocketFirst bool
 	// Storage persists accounts, rooms and messages. If nil, nothing is persisted.
 	Storage *storage.DB
 	// Files stores attachments. If nil, uploads are disabled.

@@ -28,7 +28,7 @@ type Injected struct {
 
 // newGatewayPeer returns a connected Peer with one microphone and no slots.
 func (s *SFU) newGatewayPeer() (*Peer, error) {
-	p, err := s.openPeer(Gateway)
+	p, err := s.openPeer(Gateway, nil)
 	if err != nil {
 		return nil, fmt.Errorf("open peer: %w", err)
 	}

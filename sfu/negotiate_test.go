@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/sfu/sdp"
+	"hubbub/sfu/transport/ws"
 	"hubbub/test/helpers/media"
 	"hubbub/test/helpers/wait"
 )
@@ -67,6 +68,7 @@ func TestRenegotiationChangesPayloadType(t *testing.T) {
 func FuzzNewPeer(f *testing.F) {
 	f.Add(media.Offer(0))
 	f.Add(media.Offer(2))
+	f.Add(ws.Offer(2))
 	names, err := filepath.Glob("sdp/testdata/*.sdp") // of browsers, and answers to them
 	require.NoError(f, err)
 	require.NotEmpty(f, names)

@@ -101,9 +101,16 @@ func (p *Peer) Negotiate(ctx context.Context, o Offer) (answer string, err error
 	if err != nil {
 		return "", err
 	}
+	return p.negotiate(ctx, o, offer, sources)
+}
+
+// negotiate answers an offer that has been parsed.
+func (p *Peer) negotiate(
+	ctx context.Context, o Offer, offer *sdp.Offer, sources map[string]Source,
+) (answer string, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.version > 0 && p.offered.Fingerprint != offer.Transport.Fingerprint {
+	if p.version > 0 && !p.offered.SameConnection(offer.Transport) {
 		return "", fmt.Errorf("negotiate: %w", ErrOtherConnection)
 	}
 	if p.ended {

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"hubbub/sfu/transport"
+	"hubbub/sfu/transport/ws"
 )
 
 // Quality describes a client's connection quality, from RTCP reports. It round-trips through JSON.
@@ -29,6 +30,9 @@ func (p *Peer) Quality() Quality {
 		Missed:    float64(p.audio.Loss.Last()) / 256, Lost: float64(p.audio.UplinkLoss.Load()) / 256,
 	}
 	q.RoundTrip, _ = p.client.MeasuredRoundTrip()
+	if socket, is := p.client.Transport.(*ws.Transport); is {
+		q.RoundTrip = socket.RoundTrip()
+	}
 	if routed, is := p.client.Transport.(transport.Routed); is {
 		q.Route = routed.Route()
 	}

@@ -20,6 +20,7 @@ import (
 	"hubbub/sfu/track"
 	"hubbub/sfu/transport"
 	"hubbub/sfu/transport/pion"
+	"hubbub/sfu/transport/ws"
 	"hubbub/sfu/video"
 	"hubbub/sfu/worker"
 )
@@ -63,6 +64,8 @@ type Config struct {
 	MixAbove int
 	// Transport is "auto" (the default), "pion" or "lean", the built-in ICE-lite transport.
 	Transport string
+	// NoWebSockets refuses offers for audio over a WebSocket.
+	NoWebSockets bool
 	// Logger may be nil to discard logs.
 	Logger *slog.Logger
 }
@@ -102,6 +105,7 @@ type SFU struct {
 	log          *slog.Logger
 	group        *worker.Group
 	newTransport func(*worker.Worker, transport.Handler) (transport.Transport, error)
+	webSockets   *ws.Listener // nil with Config.NoWebSockets
 	idleTimeout  time.Duration
 	workers      []*mediaWorker
 	events       *slotEvents
@@ -158,6 +162,9 @@ func newSFU(cfg Config, epoch time.Time, now func() time.Duration) (*SFU, error)
 		idleTimeout:  idleTimeout,
 		peers:        make(map[*Peer]struct{}),
 	}
+	if !cfg.NoWebSockets {
+		s.webSockets = ws.NewListener(now)
+	}
 	plan, err := s.findAddresses(cfg.MediaIPs)
 	if err != nil {
 		return nil, err
@@ -191,16 +198,6 @@ func newSFU(cfg Config, epoch time.Time, now func() time.Duration) (*SFU, error)
 	}
 	s.events = newSlotEvents()
 	return s, nil
-}
-
-// Reached reports over which protocols clients have connected from public addresses since startup, which proves that no
-// firewall blocks them.
-func (s *SFU) Reached() (udp, tcp bool) {
-	for _, l := range s.workers {
-		udp = udp || l.Counters.FromUDP.Load() > 0
-		tcp = tcp || l.Counters.FromTCP.Load() > 0
-	}
-	return udp, tcp
 }
 
 // BeforeReceive makes f run before each packet from a client is handled, with no lock held. f may block.
@@ -243,23 +240,25 @@ func (s *SFU) NewPeer(ctx context.Context, o Offer) (p *Peer, answer string, err
 		p, err = s.newGatewayPeer()
 		return p, "", err
 	}
-	if p, err = s.openPeer(o.Endpoint); err != nil {
+	offer, sources, err := o.parse(&s.cfg)
+	if err != nil {
+		return nil, "", err
+	}
+	if p, err = s.openPeer(o.Endpoint, offer); err != nil {
 		return nil, "", fmt.Errorf("open peer: %w", err)
 	}
-	if answer, err = p.Negotiate(ctx, o); err != nil {
+	if answer, err = p.negotiate(ctx, o, offer, sources); err != nil {
 		return nil, "", errors.Join(err, p.Close())
 	}
 	return p, answer, nil
 }
 
-func (s *SFU) openPeer(kind Endpoint) (*Peer, error) {
+func (s *SFU) openPeer(kind Endpoint, offer *sdp.Offer) (*Peer, error) {
 	p := newPeer(s, s.leastLoadedWorker())
 	p.endpoint = kind
 	p.heard()
 	var err error
-	if kind == Gateway {
-		p.client.Transport = &gatewayTransport{}
-	} else if p.client.Transport, err = s.newTransport(p.worker.Worker, p); err != nil {
+	if p.client.Transport, err = s.openTransport(p, offer); err != nil {
 		return nil, err
 	}
 	p.client.Transport.SetReceiving(false) // until it is attached

@@ -20,6 +20,7 @@ import (
 	"hubbub/internal/cors"
 	"hubbub/internal/quota"
 	"hubbub/internal/task"
+	"hubbub/sfu/transport/ws"
 )
 
 const (
@@ -96,7 +97,8 @@ func (o *refusedOrigins) warn(log *slog.Logger, origin, host string) {
 	)
 }
 
-// ServeHTTP upgrades the request to a WebSocket, which is served after it has returned.
+// ServeHTTP upgrades the request to a WebSocket, which is served after it has returned. Voice shares the path of
+// signaling, and differs by its subprotocol, so that it passes every proxy that signaling does.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	task.GrowStack() // hijacking needs a deep stack
 	// A draining node normally rejects clients in connect. A proxy only understands a failed handshake, and would
@@ -112,7 +114,8 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 	}()
 	offered := websocket.Subprotocols(r)
-	if len(offered) > 0 && !slices.Contains(offered, Subprotocol) {
+	isServed := func(name string) bool { return slices.Contains(s.upgrader.Subprotocols, name) }
+	if len(offered) > 0 && !slices.ContainsFunc(offered, isServed) {
 		http.Error(w, "the subprotocol is "+Subprotocol, http.StatusBadRequest)
 		return
 	}
@@ -127,7 +130,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		full.write(w)
 		return
 	}
-	ws, err := wire.Upgrade(&s.upgrader, w, r)
+	conn, err := wire.Upgrade(&s.upgrader, w, r)
 	if err != nil {
 		s.connLimiter.leave(quotaNetwork)
 		s.metrics.refused("handshake")
@@ -137,13 +140,17 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	on := s.auth.browserInfoOf(r)
 	// A new goroutine lets the HTTP server free the request.
 	go func() {
+		defer s.finish()
+		defer s.connLimiter.leave(quotaNetwork)
+		if conn.Subprotocol() == ws.Subprotocol {
+			s.cfg.Guard.Run(func() { s.media.Serve(s.mediaCtx, conn, quotaNetwork) })
+			return
+		}
 		task.GrowStack() // joining a room needs a deep stack
-		c := wire.New(ws, s.cfg.Guard)
+		c := wire.New(conn, s.cfg.Guard)
 		d := newDispatcher(s, c, from, network)
 		d.browser = on
 		s.serve(c, d)
-		s.connLimiter.leave(quotaNetwork)
-		s.finish()
 	}()
 }
 

@@ -147,6 +147,7 @@ func (s *Server) describe(of *session, resumeToken, guestToken, removal string) 
 		Guests:  s.cfg.Tokens.HaveGuests(),
 
 		SeparateScreenAudio: of.seat.HasSeparateScreenAudio(),
+		WebSocketVoice:      s.webSocketVoice(),
 	}
 }
 
@@ -156,6 +157,17 @@ func (s *Server) ICEServers(user string) []turn.ICEServer {
 		return []turn.ICEServer{}
 	}
 	return s.cfg.ICEServers(user)
+}
+
+// webSocketVoice returns the value of [objects.Session.WebSocketVoice].
+func (s *Server) webSocketVoice() string {
+	switch {
+	case s.media == nil:
+		return ""
+	case s.cfg.WebSocketFirst:
+		return "first"
+	}
+	return "auto"
 }
 
 type iceServersResult struct {

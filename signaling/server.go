@@ -31,13 +31,15 @@ import (
 	"hubbub/internal/task"
 	"hubbub/internal/tracing"
 	"hubbub/room/live"
+	"hubbub/sfu/transport/ws"
 	"hubbub/sfu/turn"
+	"hubbub/signaling/mediasocket"
 )
 
 // Subprotocol is the WebSocket subprotocol of this version of the protocol.
 const Subprotocol = "hubbub.v1"
 
-// Config is what a Server needs. Only Presence, ICEServers and Tracer may be nil.
+// Config is what a Server needs. Only Presence, ICEServers, WebSockets and Tracer may be nil.
 type Config struct {
 	Nodes    Cluster
 	Hub      *online.Hub
@@ -50,6 +52,9 @@ type Config struct {
 	KeyRejected func(from netip.Addr)
 	// ICEServers returns the TURN servers and credentials for a user.
 	ICEServers func(user string) []turn.ICEServer
+	// WebSockets admits voice over a WebSocket. With WebSocketFirst, clients are told to start with it.
+	WebSockets     *ws.Listener
+	WebSocketFirst bool
 
 	Origins    []string // allowed in addition to the server's own; see [cors.Match]
 	Proxies    clientip.Trusted
@@ -82,6 +87,9 @@ type Server struct {
 	methods  map[string]caller.Method // by name
 	hooks    hooks
 
+	media       *mediasocket.Endpoint // nil without Config.WebSockets
+	mediaCtx    context.Context       // of its WebSockets
+	closeMedia  context.CancelFunc
 	upgrader    websocket.Upgrader
 	connLimiter *connLimiter
 	dbQueue     *quota.FairQueue      // for requests that use the database
@@ -125,6 +133,11 @@ func New(ctx context.Context, cfg Config) *Server {
 	s.auth.sessions = s.sessions
 	s.metrics = newMetrics(s)
 	s.upgrader = newUpgrader(s.allowsOrigin)
+	s.mediaCtx, s.closeMedia = context.WithCancel(ctx)
+	if cfg.WebSockets != nil {
+		s.media = mediasocket.New(cfg.Nodes, cfg.WebSockets)
+		s.upgrader.Subprotocols = append(s.upgrader.Subprotocols, ws.Subprotocol)
+	}
 	return s
 }
 
@@ -230,6 +243,7 @@ func (s *Server) Shutdown(ctx context.Context) error {
 	}
 	s.mu.Lock()
 	s.stopping = true
+	s.closeMedia()
 	for c := range s.conns {
 		c.Close(closeElsewhere)
 	}

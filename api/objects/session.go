@@ -32,6 +32,8 @@ type Session struct {
 	Guests bool `json:"guests"`
 	// The request had `separateScreenAudio`, and this node supports it.
 	SeparateScreenAudio bool `json:"separateScreenAudio,omitempty"`
+	// The node carries voice over a WebSocket. Use it where WebRTC fails (`auto`), or until WebRTC has connected (`first`).
+	WebSocketVoice string `json:"webSocketVoice,omitempty" enum:"auto,first"`
 }
 
 // Limits has the limits on what a client may send.

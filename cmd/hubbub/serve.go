@@ -98,6 +98,7 @@ func serve(
 		MergeAbove:       cfg.MergeAudioAbove,
 		MixAbove:         mixAbove,
 		Transport:        cfg.Transport,
+		NoWebSockets:     cfg.WebSocketVoice == "off",
 		Logger:           log,
 	})
 	if err != nil {
@@ -195,6 +196,7 @@ func serve(
 		ClusterKeys:     cfg.ClusterKeys(),
 		Logger:          log,
 		ICEServers:      publicLn.iceServers,
+		WebSocketFirst:  cfg.WebSocketVoice == "first",
 		OwnKey:          cfg.OwnKey,
 		OIDC:            cfg.OIDC.Provider(),
 
@@ -405,9 +407,9 @@ func warnAboutConfig(cfg *settings.Server, log *slog.Logger) {
 		log.Warn("guests allowed: clients without a token can join any room that is not private or for members, "+
 			"and read its history", "listen", cfg.Listen)
 	}
-	if len(cfg.Proxies()) > 0 && cfg.TURNListen == "" && !cfg.Secure() {
-		log.Warn("no TURN behind the proxy: clients on HTTPS-only networks will get no media",
-			"hint", "set --turn-listen to a dedicated port")
+	if len(cfg.Proxies()) > 0 && cfg.WebSocketVoice == "off" && !cfg.Secure() {
+		log.Warn("no voice over WebSocket behind the proxy: clients on HTTPS-only networks will get no media",
+			"hint", "omit --websocket-voice=off")
 	}
 	if port := cfg.BlockedTURNPort(); port != 0 {
 		log.Warn("browsers block TURN on this port", "turn-listen", cfg.TURNListen,

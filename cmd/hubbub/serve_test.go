@@ -111,11 +111,11 @@ func TestAPIKeysRejectGuestsAndAcceptTokens(t *testing.T) {
 	assert.Equal(t, []string{"ana", "Ana"}, []string{user.ID, user.Name})
 }
 
-func TestWarnsAboutMissingTURNBehindProxy(t *testing.T) {
+func TestWarnsAboutMissingFallbackBehindProxy(t *testing.T) {
 	t.Parallel()
-	const proxies = "--trusted-proxies=127.0.0.1"
-	assert.Contains(t, cli.StartServer(t, nil, proxies).Logged(), "--turn-listen")
-	assert.NotContains(t, cli.StartServer(t, nil, proxies, "--turn-listen=127.0.0.1:0").Logged(), "--turn-listen")
+	const proxies, warning = "--trusted-proxies=127.0.0.1", "HTTPS-only networks"
+	assert.Contains(t, cli.StartServer(t, nil, proxies, "--websocket-voice=off").Logged(), warning)
+	assert.NotContains(t, cli.StartServer(t, nil, proxies).Logged(), warning)
 }
 
 func TestAllowGuestsBeyondLoopback(t *testing.T) {

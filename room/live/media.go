@@ -48,12 +48,16 @@ func (rs *Rooms) warnUnlessConnected(p *sfu.Peer, name string, who room.JoinRequ
 		if rs.ctx.Err() != nil || isClosed(p.Connected()) || isClosed(p.Done()) {
 			return
 		}
-		rs.cfg.MediaTimeouts.Inc()
-		rs.noMediaLog.Do(func() {
-			rs.log.Warn("media connection not established", "room", name, "user", who.User, "name", who.Name,
-				"address", who.Origin,
-				"hint", likelyCause(rs.cfg.SFU.Reached()))
-		})
+		rs.reportNoMedia("media connection not established", name, who)
+	})
+}
+
+// reportNoMedia counts a WebRTC connection that was never established, and logs it at times.
+func (rs *Rooms) reportNoMedia(message, name string, who room.JoinRequest) {
+	rs.cfg.MediaTimeouts.Inc()
+	rs.noMediaLog.Do(func() {
+		rs.log.Warn(message, "room", name, "user", who.User, "name", who.Name, "address", who.Origin,
+			"hint", likelyCause(rs.cfg.SFU.Reached()))
 	})
 }
 
@@ -61,7 +65,8 @@ func (rs *Rooms) warnUnlessConnected(p *sfu.Peer, name string, who room.JoinRequ
 // server's ports are open.
 func likelyCause(udp, tcp bool) string {
 	if udp || tcp {
-		return "other clients have connected, so this participant's network probably blocks media: enable TURN with --domain or --turn-listen"
+		return "other clients have connected, so this participant's network probably blocks media: " +
+			"only TURN on port 443, which comes with --domain, gives them video"
 	}
 	return "no client has connected from the internet yet: a server or hosting firewall blocks the media ports, " +
 		"or --media-ip is wrong; run `hubbub check` from another machine"
@@ -179,6 +184,9 @@ func (r *liveRoom) replaceMedia(m *member, md *media, p room.Participant) error 
 	if md == nil {
 		return nil
 	}
+	if hasFallenBack(m.peer, md.peer) {
+		r.rooms.reportNoMedia("media connection not established, voice uses a WebSocket and has no video", r.name, m.who)
+	}
 	r.dropPeer(m.peer)
 	m.peer, m.slots = nil, nil
 	if err := r.attach(m, md, p); err != nil {
@@ -186,6 +194,11 @@ func (r *liveRoom) replaceMedia(m *member, md *media, p room.Participant) error 
 	}
 	r.publish(m)
 	return nil
+}
+
+// hasFallenBack reports whether a client has given up on WebRTC before it ever connected.
+func hasFallenBack(before, now *sfu.Peer) bool {
+	return before != nil && !before.UsesWebSocket() && !isClosed(before.Connected()) && now.UsesWebSocket()
 }
 
 // publish replicates a member's track list if it has changed.

@@ -109,6 +109,8 @@ var families = []family{
 			{[]string{"tcp"}, func(l *Worker) *atomic.Uint64 { return &l.FromTCP }},
 		},
 	},
+	count("hubbub_sfu_websocket_connections_total", "Media connections over a WebSocket, which carry no video.",
+		func(l *Worker) *atomic.Uint64 { return &l.FromWebSocket }),
 	count("hubbub_sfu_selection_switches_total", "Assignments of an audio slot to a new active speaker.",
 		func(l *Worker) *atomic.Uint64 { return &l.Switches }),
 	count("hubbub_sfu_panics_total",
@@ -166,6 +168,8 @@ var (
 		[]string{"lane"},
 		nil,
 	)
+	webSocketsDesc = prometheus.NewDesc("hubbub_sfu_websocket_peers",
+		"Open media connections that use a WebSocket. The others in hubbub_sfu_peers use WebRTC.", nil, nil)
 	roomsDesc  = prometheus.NewDesc("hubbub_sfu_rooms", "Rooms with a media router on this node.", nil, nil)
 	relaysDesc = prometheus.NewDesc("hubbub_sfu_relays", "Relay links to other nodes, one per room and node.", nil, nil)
 	delayDesc  = prometheus.NewDesc("hubbub_sfu_forwarding_delay_seconds",
@@ -189,7 +193,9 @@ func allCauses() []Cause {
 
 // Describe sends the descriptors of all metrics.
 func Describe(ch chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{peersDesc, roomsDesc, relaysDesc, delayDesc, roundTripDesc, bandwidthDesc} {
+	for _, d := range []*prometheus.Desc{
+		peersDesc, webSocketsDesc, roomsDesc, relaysDesc, delayDesc, roundTripDesc, bandwidthDesc,
+	} {
 		ch <- d
 	}
 	for _, f := range slices.Concat(families, timeFamilies) {
@@ -203,11 +209,13 @@ func Collect(ch chan<- prometheus.Metric, workers []*Worker, rooms int64, bandwi
 	gauge := func(d *prometheus.Desc, value int64, labels ...string) {
 		ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, float64(value), labels...)
 	}
-	var relays int64
+	var relays, webSockets int64
 	for i, l := range workers {
 		gauge(peersDesc, l.Peers.Load(), strconv.Itoa(i))
 		relays += l.Relays.Load()
+		webSockets += l.WebSockets.Load()
 	}
+	gauge(webSocketsDesc, webSockets)
 	gauge(roomsDesc, rooms)
 	gauge(relaysDesc, relays)
 	for _, f := range families {

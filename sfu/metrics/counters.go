@@ -80,6 +80,8 @@ type Worker struct {
 	Drops                [Causes]atomic.Uint64
 	Switches             atomic.Uint64
 	FromUDP, FromTCP     atomic.Uint64 // media connections from public addresses
+	FromWebSocket        atomic.Uint64 // media connections over a WebSocket
+	WebSockets           atomic.Int64  // the open ones among them
 	Panics               atomic.Uint64
 	SocketErrors         atomic.Uint64
 	Peers, Relays        atomic.Int64

@@ -193,13 +193,21 @@ func (g *Gate) filterUnknownAddress(c *Client, packet []byte, from netip.AddrPor
 	return c
 }
 
-// allow applies the client's rate limit and drops the RTP of muted participants.
-func (g *Gate) allow(c *Client, packet []byte) bool {
+// Admit applies a client's rate limit to one packet. It is for transports that do not read from the port.
+func (g *Gate) Admit(c *Client) bool {
 	if before := g.Before.Load(); before != nil {
 		(*before)()
 	}
 	if c.overLimit(g.second.Load()) {
 		g.Counters.Drop(metrics.Flood)
+		return false
+	}
+	return true
+}
+
+// allow applies the client's rate limit and drops the RTP of muted participants.
+func (g *Gate) allow(c *Client, packet []byte) bool {
+	if !g.Admit(c) {
 		return false
 	}
 	if c.unwanted.Load() && wire.IsRTP(packet) && !c.sample.ShouldDecrypt(packet) {

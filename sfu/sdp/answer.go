@@ -42,12 +42,16 @@ func (a *Answer) String() string {
 	t.line("s=-")
 	t.line("t=0 0")
 	a.writeBundle(&t)
-	t.line("a=ice-lite")
+	addresses := a.Addresses
+	if a.isWebSocket() {
+		t.line("a=", ticketKey, ":", a.Transport.Ticket)
+	} else {
+		t.line("a=ice-lite")
+	}
 	if a.offer.mixed {
 		t.line("a=extmap-allow-mixed")
 	}
 	t.line("a=msid-semantic: WMS *")
-	addresses := a.Addresses
 	for _, s := range a.sections {
 		if s.rejected {
 			s.writeRejected(&t, transportLines)
@@ -64,7 +68,9 @@ func (a *Answer) String() string {
 		}
 		t.line("c=IN IP4 0.0.0.0")
 		t.line("a=mid:", s.mid)
-		writeCandidates(&t, addresses)
+		if !a.isWebSocket() {
+			writeCandidates(&t, addresses)
+		}
 		addresses = addresses[:min(len(addresses), maxRepeated)]
 		t.WriteString(transportLines)
 		t.line("a=", s.direction)
@@ -111,6 +117,9 @@ func decimal[T uint8 | uint16 | uint32 | uint64 | int](n T) string {
 
 // transportLines returns the ICE credential and fingerprint lines shared by all m-lines.
 func (a *Answer) transportLines() string {
+	if a.isWebSocket() {
+		return ""
+	}
 	t, setup := &a.Transport, "passive"
 	if a.offer.Transport.Passive {
 		setup = "active"

@@ -114,6 +114,7 @@ func parseOffer(text string) (*Offer, error) {
 	if !offer.bundled && len(description.media) > 1 {
 		return nil, badOffer("missing a=group:BUNDLE; all m-lines must share one transport")
 	}
+	connection, isWebSocket := description.first(webSocketKey)
 	var tagged *mediaDescription
 	for i, media := range description.media {
 		s, err := parseSection(description, media)
@@ -126,7 +127,7 @@ func parseOffer(text string) (*Offer, error) {
 		switch {
 		case offer.bundled && !slices.Contains(bundle, s.mid):
 			s.acceptable = false // not bundled
-		case s.acceptable && !s.muxed:
+		case s.acceptable && !s.muxed && !isWebSocket:
 			return nil, badOffer("m-line %d is missing a=rtcp-mux", i)
 		case !offer.bundled || s.mid == bundle[0]:
 			tagged = media
@@ -138,6 +139,9 @@ func parseOffer(text string) (*Offer, error) {
 		return nil, badOffer("BUNDLE group starts with unknown mid %q", truncate(bundle[0]))
 	}
 	offer.readVideo(description)
+	if isWebSocket {
+		return offer, offer.useWebSocket(connection)
+	}
 	offer.Transport, err = parseTransport(description, tagged)
 	return offer, err
 }

@@ -11,7 +11,7 @@ import (
 const maxUnsent = 8 << 10
 
 // limitUnsent keeps the backlog in user space, where packets can still be dropped.
-func limitUnsent(conn net.Conn) {
+func limitUnsent(conn Conn) {
 	for {
 		inner, ok := conn.(interface{ NetConn() net.Conn })
 		if !ok {

@@ -6,6 +6,7 @@
 package tcpqueue
 
 import (
+	"io"
 	"net"
 	"sync"
 	"time"
@@ -22,9 +23,15 @@ const (
 	writeTimeout = 10 * time.Second
 )
 
+// Conn is the part of a net.Conn that a Writer uses. Each write has whole packets.
+type Conn interface {
+	io.WriteCloser
+	SetWriteDeadline(time.Time) error
+}
+
 // Writer writes packets to a connection from its own goroutine, so that Write never blocks.
 type Writer struct {
-	conn    net.Conn
+	conn    Conn
 	dropped func()
 	done    chan struct{}
 
@@ -42,7 +49,7 @@ type packet struct {
 }
 
 // NewWriter starts writing to a TCP or TLS connection. dropped is called for each dropped packet and must not block.
-func NewWriter(conn net.Conn, dropped func()) *Writer {
+func NewWriter(conn Conn, dropped func()) *Writer {
 	limitUnsent(conn)
 	w := &Writer{conn: conn, dropped: dropped, done: make(chan struct{})}
 	w.ready.L = &w.mu

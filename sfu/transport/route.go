@@ -6,6 +6,8 @@ import "net/netip"
 type Route struct {
 	Client netip.AddrPort `json:"client,omitzero"` // for a TURN client, the relay's address
 	TCP    bool           `json:"tcp,omitempty"`
+	// WebSocket is set instead of the other fields.
+	WebSocket bool `json:"webSocket,omitempty"`
 }
 
 // Routed is a Transport that reports its Route.
@@ -19,5 +21,5 @@ func (t *lean) Route() Route {
 	if path == nil {
 		return Route{}
 	}
-	return Route{netip.AddrPortFrom(path.Address.Addr().Unmap(), path.Address.Port()), path.OverTCP()}
+	return Route{Client: netip.AddrPortFrom(path.Address.Addr().Unmap(), path.Address.Port()), TCP: path.OverTCP()}
 }

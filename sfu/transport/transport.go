@@ -10,7 +10,7 @@ import (
 )
 
 // Transport provides ICE, DTLS and SRTP for one peer, without interpreting the media. It is implemented by the built-in
-// lean transport and by package pion.
+// lean transport and by package pion. Package ws implements it with a WebSocket instead.
 //
 // Its methods are safe for concurrent use, except that SendRTP, Prefetch and SendRTCP must be serialized.
 type Transport interface {
@@ -74,6 +74,15 @@ type Parameters struct {
 	// it answers checks only for about 50 ms; see earlyPath. And it stalls after any DTLS datagram that follows its
 	// handshake, such as a repeated flight or a close_notify, whereas it exits with an error when consent expires.
 	FFmpeg bool
+
+	// WebSocket identifies a client's connection that uses a WebSocket, and then no other field is set. The server
+	// responds with the Ticket that admits the WebSocket.
+	WebSocket, Ticket string
+}
+
+// SameConnection reports whether two offers come from one connection of a client.
+func (p Parameters) SameConnection(other Parameters) bool {
+	return p.Fingerprint == other.Fingerprint && p.WebSocket == other.WebSocket
 }
 
 // Fingerprint is the hash of a certificate (RFC 8122, section 5).

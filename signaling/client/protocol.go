@@ -421,6 +421,9 @@ type ConnectResult struct {
 	Transcribes bool `json:"transcribes"`
 	// The request had `separateScreenAudio`, and this node supports it.
 	SeparateScreenAudio bool `json:"separateScreenAudio,omitempty"`
+	// The node carries voice over a WebSocket. Use it where WebRTC fails (`auto`), or until WebRTC has connected
+	// (`first`). Values: "auto", "first".
+	WebSocketVoice string `json:"webSocketVoice"`
 	// What the session may do, if `permissions` was set.
 	Permissions *Permissions `json:"permissions"`
 }

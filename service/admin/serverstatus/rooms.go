@@ -58,8 +58,9 @@ type liveParticipant struct {
 	// As `sound` in `inspect_room`. `none`: the participant has no media connection.
 	Quality string `json:"quality" enum:"lost,poor,fair,good,none"`
 	// `tcp` and `turn` (the server's relay, over TCP or TLS) are fallbacks for networks that block UDP, and turn packet
-	// loss into delay. Absent until the connection is established.
-	Transport string `json:"transport,omitempty" enum:"udp,tcp,turn"`
+	// loss into delay. So does `websocket`, which needs only HTTPS and carries no video. Absent until the connection is
+	// established.
+	Transport string `json:"transport,omitempty" enum:"udp,tcp,turn,websocket"`
 	// Round-trip time in milliseconds; absent until measured.
 	RoundTrip float64 `json:"roundTrip,omitempty"`
 	// Packet loss from the participant to the server, from 0 to 1. It affects how they sound to others.
@@ -127,6 +128,8 @@ func participantsOf(found live.Inspection, relays map[netip.AddrPort]bool) []liv
 				c.LossDown
 		}
 		switch route := found.Qualities[p.ID].Route; {
+		case route.WebSocket:
+			all[i].Transport = "websocket"
 		case route.TCP:
 			all[i].Transport = "tcp"
 		case relays[route.Client]:

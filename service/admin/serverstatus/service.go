@@ -22,6 +22,7 @@ import (
 	"hubbub/room/live"
 	"hubbub/service/admin/audit/auditdb"
 	"hubbub/service/integration/webhook"
+	"hubbub/sfu"
 )
 
 // Host describes the process around the server. All fields are optional.
@@ -59,6 +60,12 @@ type Rooms interface {
 	Inspect(ctx context.Context, name string) (live.Inspection, error)
 }
 
+// Media is this node's SFU. Its methods do not block.
+type Media interface {
+	prometheus.Collector
+	Connectivity() sfu.Connectivity
+}
+
 // AuditLog reads the audit log.
 type AuditLog interface {
 	// List returns entries, newest first. It blocks on the database, and may return [storage.ErrUnavailable].
@@ -73,7 +80,7 @@ type Config struct {
 
 	Nodes rpc.Peers
 	Rooms Rooms
-	Media prometheus.Collector // the SFU
+	Media Media
 	DB    *storage.DB
 	Audit AuditLog
 	// FileUsage returns the size of all stored files and their quota, in bytes. It is nil without file storage.

@@ -44,8 +44,24 @@ type nodeStatus struct {
 	DataID string `json:"dataId,omitempty"`
 	// Unix time in milliseconds.
 	Started int64 `json:"started,omitempty"`
+	// Absent if the node did not respond, or runs an older release.
+	Media *mediaStatus `json:"media,omitempty"`
 	// Up to one hour, oldest first.
 	History []loadSample `json:"history"`
+}
+
+// mediaStatus is a MediaStatus of the protocol: how clients reach a node's SFU.
+type mediaStatus struct {
+	// Open media connections, of any transport.
+	Connections int `json:"connections"`
+	// Those among them that use a WebSocket, and so have no video.
+	WebSockets int `json:"webSockets"`
+	// Some client has used a WebSocket since startup.
+	UsedWebSockets bool `json:"usedWebSockets"`
+	// The protocols over which any client has reached the media ports from the internet since startup.
+	Reached []string `json:"reached" enum:"udp,tcp"`
+	// The UDP and TCP media ports.
+	Ports []int `json:"ports"`
 }
 
 // storageStatus is a StorageStatus of the protocol: sizes in bytes, each absent where it does not apply.
@@ -146,6 +162,11 @@ func (s *Service) local(ctx context.Context) nodeStatus {
 	n := nodeStatus{
 		Name: s.cfg.Nodes.Self().Name, Version: s.cfg.Version, State: "up", Participants: s.cfg.Rooms.Participants(),
 		Started: s.started.UnixMilli(), History: s.history.all(), Buffered: s.cfg.Buffered(), DataID: s.dataID(),
+	}
+	media := s.cfg.Media.Connectivity()
+	n.Media = &mediaStatus{
+		Connections: media.Peers, WebSockets: media.WebSockets, UsedWebSockets: media.UsedWebSockets,
+		Reached: media.Reached, Ports: media.Ports,
 	}
 	if s.cfg.Unreachable != nil {
 		ctx, cancel := context.WithTimeout(ctx, queryTimeout/2) // the requesting node must still get the response

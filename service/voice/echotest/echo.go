@@ -5,8 +5,6 @@ package echotest
 import (
 	"context"
 	"fmt"
-	"net/netip"
-	"slices"
 	"time"
 
 	"hubbub/api/caller"
@@ -29,10 +27,8 @@ type Media interface {
 	NewRouter() *sfu.Router
 	// NewPeer creates a peer and answers its offer. The error wraps sfu.ErrBadOffer for an invalid offer.
 	NewPeer(ctx context.Context, o sfu.Offer) (p *sfu.Peer, answer string, err error)
-	// Reached reports over which protocols clients have connected from public addresses.
-	Reached() (udp, tcp bool)
-	// Addresses returns the media addresses that SDP answers advertise.
-	Addresses() []netip.AddrPort
+	// Connectivity returns the media ports, and over which protocols clients have reached them.
+	Connectivity() sfu.Connectivity
 }
 
 // Config holds the dependencies of Echoes.
@@ -97,7 +93,8 @@ func (e *Echoes) begin(_ context.Context, c caller.Caller, in echoParams) (calle
 			defer end()
 			e.await(peer)
 		})
-		return echoResult{Answer: answer, Reached: e.reached(), Ports: e.ports()}, nil
+		media := e.cfg.SFU.Connectivity()
+		return echoResult{Answer: answer, Reached: media.Reached, Ports: media.Ports}, nil
 	}, nil
 }
 
@@ -110,25 +107,4 @@ func (e *Echoes) await(peer *sfu.Peer) {
 	case <-peer.Done():
 	case <-e.ctx.Done():
 	}
-}
-
-func (e *Echoes) reached() []string {
-	protocols := []string{}
-	udp, tcp := e.cfg.SFU.Reached()
-	if udp {
-		protocols = append(protocols, "udp")
-	}
-	if tcp {
-		protocols = append(protocols, "tcp")
-	}
-	return protocols
-}
-
-func (e *Echoes) ports() []int {
-	ports := []int{}
-	for _, a := range e.cfg.SFU.Addresses() {
-		ports = append(ports, int(a.Port()))
-	}
-	slices.Sort(ports)
-	return slices.Compact(ports)
 }

@@ -519,6 +519,11 @@ export interface ConnectResult {
   readonly guests: boolean;
   /** The request had `separateScreenAudio`, and this node supports it. */
   readonly separateScreenAudio?: true;
+  /**
+   * The node carries voice over a WebSocket. Use it where WebRTC fails (`auto`), or until WebRTC
+   * has connected (`first`).
+   */
+  readonly webSocketVoice?: "auto" | "first";
   /** The user's active calls. */
   readonly calls: readonly Call[];
   /** The server takes phone calls; see `dial_in`. */
@@ -1178,9 +1183,10 @@ export interface LiveParticipant {
   readonly quality: "lost" | "poor" | "fair" | "good" | "none";
   /**
    * `tcp` and `turn` (the server's relay, over TCP or TLS) are fallbacks for networks that block
-   * UDP, and turn packet loss into delay. Absent until the connection is established.
+   * UDP, and turn packet loss into delay. So does `websocket`, which needs only HTTPS and carries
+   * no video. Absent until the connection is established.
    */
-  readonly transport?: "udp" | "tcp" | "turn";
+  readonly transport?: "udp" | "tcp" | "turn" | "websocket";
   /** Round-trip time in milliseconds; absent until measured. */
   readonly roundTrip?: number;
   /**
@@ -1235,6 +1241,23 @@ export interface MadeBotResult {
   readonly bot: Bot;
   /** For `connect` and the HTTP API. It is shown only once. */
   readonly token?: string;
+}
+
+/** How clients reach a node's SFU. */
+export interface MediaStatus {
+  /** Open media connections, of any transport. */
+  readonly connections: number;
+  /** Those among them that use a WebSocket, and so have no video. */
+  readonly webSockets: number;
+  /** Some client has used a WebSocket since startup. */
+  readonly usedWebSockets: boolean;
+  /**
+   * The protocols over which any client has reached the media ports from the internet since
+   * startup.
+   */
+  readonly reached: readonly ("udp" | "tcp")[];
+  /** The UDP and TCP media ports. */
+  readonly ports: readonly number[];
 }
 
 export interface MemberListResult {
@@ -1406,6 +1429,8 @@ export interface NodeStatus {
   readonly dataId?: string;
   /** Unix time in milliseconds. */
   readonly started?: number;
+  /** Absent if the node did not respond, or runs an older release. */
+  readonly media?: MediaStatus;
   /** Up to one hour, oldest first. */
   readonly history: readonly LoadSample[];
 }
