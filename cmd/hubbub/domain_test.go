@@ -175,9 +175,9 @@ func TestCheckReportsProblems(t *testing.T) {
 		code int
 		want []string
 	}{
-		"valid":        {believing, link, 0, []string{"ok  certificate", "ok  clock", "ok  WebSocket", "ok  UDP", "ok  TCP", "ok  TURN"}},
+		"valid":        {believing, link, 0, []string{"ok  certificate", "ok  clock", "ok  WebSocket", "ok  UDP", "ok  TCP", "ok  TURN", "ok  fallback"}},
 		"untrusted CA": {nil, link, exitFailed, []string{"NO  certificate", "issuer is not trusted"}},
-		"not invited":  {believing, "https://" + i.address(), 0, []string{"ok  WebSocket", "invitation required", "ok  UDP", "ok  TCP", "ok  TURN"}},
+		"not invited":  {believing, "https://" + i.address(), 0, []string{"ok  WebSocket", "invitation required", "ok  UDP", "ok  TCP", "ok  TURN", "ok  fallback"}},
 		"sign-up link": {believing, "https://" + i.address() + "/join#SECRET", 0, []string{"ok  WebSocket", "ok  UDP"}},
 		"unreachable":  {nil, "https://" + cli.ClosedAddress(t), exitFailed, []string{"NO  port", "firewall"}},
 		"no address":   {nil, "https:///", exitFailed, nil},

@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"net/netip"
 	"slices"
+	"strings"
 	"time"
 
 	"hubbub/cmd/internal/settings"
@@ -23,7 +24,7 @@ type addressWatcher struct {
 	log      *slog.Logger
 	media    *sfu.SFU
 	listener *publicListener
-	lookup   func(ctx context.Context, name string) ([]netip.Addr, error)
+	lookup   lookupFunc
 
 	resolved     []netip.Addr     // last DNS result for the server's name
 	advertised   []netip.AddrPort // addresses advertised to clients
@@ -34,7 +35,7 @@ func newAddressWatcher(
 	cfg *settings.Server, media *sfu.SFU, listener *publicListener, log *slog.Logger,
 ) *addressWatcher {
 	lookup := resolve
-	if !cfg.Secure() {
+	if addsLocalAddresses(cfg) {
 		lookup = resolveWithLocal
 	}
 	return &addressWatcher{
@@ -51,6 +52,9 @@ func newAddressWatcher(
 // run polls until ctx is done.
 func (w *addressWatcher) run(ctx context.Context) {
 	w.warnIfLoopbackOnly()
+	if names := w.cfg.GivenMediaNames(); len(names) > 0 && len(w.resolved) == 0 {
+		w.log.Warn("--media-ip does not resolve, or only to loopback: using local addresses until it does", "names", names)
+	}
 	if i := slices.IndexFunc(
 		w.advertised, func(a netip.AddrPort) bool { return settings.IsBlockedMediaPort(int(a.Port())) },
 	); i >= 0 {
@@ -62,7 +66,7 @@ func (w *addressWatcher) run(ctx context.Context) {
 
 func (w *addressWatcher) poll(ctx context.Context) {
 	if w.cfg.MediaByName {
-		found, err := w.lookup(ctx, w.cfg.Name())
+		found, err := resolveMedia(ctx, w.cfg, w.lookup)
 		if err != nil {
 			w.log.Debug("DNS lookup failed, keeping the previous media addresses", "err", err)
 		}
@@ -95,7 +99,8 @@ func (w *addressWatcher) poll(ctx context.Context) {
 
 func (w *addressWatcher) remedy() string {
 	if w.cfg.MediaByName {
-		return "point the DNS record of " + w.cfg.Name() + " to this machine: it is resolved every few seconds"
+		return "point the DNS record of " + strings.Join(w.cfg.MediaNames(), " and ") +
+			" to this machine: it is resolved every few seconds"
 	}
 	return "update --media-ip, or omit it to detect addresses automatically"
 }

@@ -49,6 +49,17 @@ func TestMediaAddressesFollowDNS(t *testing.T) {
 	assert.Equal(t, 2, strings.Count(log.String(), "media addresses changed"), log.String())
 }
 
+func TestMediaIPFollowsAHostName(t *testing.T) {
+	cfg := new(settings.Server)
+	cfg.MediaHosts = append(cfg.MediaHosts, "127.0.0.9", "home.example.org")
+	found, err := resolveMedia(t.Context(), cfg, func(_ context.Context, name string) ([]netip.Addr, error) {
+		assert.Equal(t, "home.example.org", name)
+		return media.Addresses("127.0.0.2", "127.0.0.9"), nil
+	})
+	require.NoError(t, err)
+	assert.Equal(t, media.Addresses("127.0.0.9", "127.0.0.2"), found)
+}
+
 // A server started before the network is up warns that media is unreachable.
 func TestWarnsAboutLoopbackOnlyMedia(t *testing.T) {
 	loopback, all := netip.MustParseAddrPort("127.0.0.1:7880"), netip.MustParseAddrPort("192.0.2.1:7880")

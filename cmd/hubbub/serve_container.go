@@ -21,7 +21,7 @@ func inContainer() bool {
 // containerNetworks returns the address pools of Docker and Podman if resolveWithLocal adds a container's own addresses
 // to the media addresses. It omits Docker's last resort, 192.168.0.0/16, which is more often a LAN.
 func containerNetworks(cfg *settings.Server, container bool) []netip.Prefix {
-	if !container || !cfg.MediaByName || cfg.Secure() {
+	if !container || !cfg.MediaByName || !addsLocalAddresses(cfg) {
 		return nil
 	}
 	return []netip.Prefix{netip.MustParsePrefix("172.16.0.0/12"), netip.MustParsePrefix("10.88.0.0/15")}

@@ -21,7 +21,11 @@ const lookupTimeout = 10 * time.Second
 // deriveSettings fills in the defaults that follow from --domain and --public-url: the media addresses and the
 // invitation key.
 func deriveSettings(ctx context.Context, cfg *settings.Server) error {
-	if cfg.Secure() {
+	if len(cfg.GivenMediaNames()) > 0 {
+		// A name that does not resolve yet is retried, and addressWatcher warns of it.
+		cfg.MediaIP, _ = resolveMedia(ctx, cfg, resolveWithLocal)
+		cfg.MediaByName = true
+	} else if cfg.Secure() {
 		if err := deriveFromDomain(ctx, cfg); err != nil {
 			return err
 		}
@@ -74,6 +78,31 @@ func deriveFromDomain(ctx context.Context, cfg *settings.Server) error {
 // container.
 func hasPublicIPv4(local []netip.Addr) bool {
 	return slices.ContainsFunc(local, func(a netip.Addr) bool { return a.Is4() && port.IsPublic(a) })
+}
+
+// lookupFunc returns the addresses to advertise for a name.
+type lookupFunc func(ctx context.Context, name string) ([]netip.Addr, error)
+
+// resolveMedia returns the addresses of --media-ip and of all names that are followed, or none if a lookup fails.
+func resolveMedia(ctx context.Context, cfg *settings.Server, lookup lookupFunc) ([]netip.Addr, error) {
+	all := cfg.GivenMediaIPs()
+	for _, name := range cfg.MediaNames() {
+		found, err := lookup(ctx, name)
+		if err != nil {
+			return nil, err
+		}
+		for _, a := range found {
+			if !slices.Contains(all, a) {
+				all = append(all, a)
+			}
+		}
+	}
+	return all, nil
+}
+
+// addsLocalAddresses reports whether names are followed with resolveWithLocal. Those of --domain are not.
+func addsLocalAddresses(cfg *settings.Server) bool {
+	return !cfg.Secure() || len(cfg.GivenMediaNames()) > 0
 }
 
 // resolveWithLocal resolves name and appends the local addresses, because clients on the same LAN may not be able to

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net"
 	"regexp"
 	"slices"
 	"strings"
@@ -26,6 +27,8 @@ const (
 	drainTime = time.Second
 	// maxLoss is the loss percentage above which speech degrades.
 	maxLoss = 5
+
+	adviceRefused = "The server refused the echo test: see its log."
 )
 
 // mediaPath is a transport that media can use.
@@ -42,33 +45,43 @@ func (r *run) checkAudio(ctx context.Context, relays json.RawMessage) {
 		{name: "UDP"},
 		{name: "TCP", engine: client.EngineConfig{TCP: true}},
 	}
-	if len(relays) > 2 { // not []
-		paths = append(
-			paths,
-			mediaPath{
-				name:   "TURN",
-				relays: relays,
-				advice: "Port 443 is open, but a proxy terminates TLS before the server. Give TURN its own port with --turn-listen.",
-			},
-		)
+	hasTURN := len(relays) > 2 // not []
+	if hasTURN {
+		paths = append(paths, mediaPath{name: "TURN", relays: relays, advice: r.adviceForTURN(relays)})
 	}
-	open := 0
+	hasWebRTC := false
 	for _, w := range paths {
-		if r.checkPath(ctx, w) {
-			open++
-		}
+		hasWebRTC = r.checkPath(ctx, w) || hasWebRTC
 	}
-	if len(paths) == 2 {
-		r.advise(
-			"TURN",
-			"not configured",
-			"Clients on networks that allow only port 443 get no media: start the server with --domain or --turn-listen.",
-		)
+	if !hasTURN {
+		r.advise("TURN", "not configured", "Clients on networks that allow only port 443 get no video. "+
+			"That needs TURN on port 443, which the server has with --domain and no proxy in front of it.")
 	}
-	if open == 0 {
+	hasWebSocket := r.checkWebSocketVoice(ctx)
+	switch {
+	case hasWebRTC:
+	case hasWebSocket:
+		r.advise("video", "only the WebSocket is open",
+			"Voice works in browsers. Video, screen sharing and native clients need UDP or TCP: see above.")
+	default:
 		r.failed("audio", "all media paths are blocked",
 			"No audio can flow from this machine. Check that --media-ip is the address that clients can reach.")
 	}
+}
+
+var turnPort = regexp.MustCompile(`"turns?:[^"?]*:(\d+)\?`)
+
+// adviceForTURN says what to do if no TURN server of the `iceServers` responds.
+func (r *run) adviceForTURN(relays json.RawMessage) string {
+	_, pagePort, _ := net.SplitHostPort(r.address())
+	for _, m := range turnPort.FindAllSubmatch(relays, -1) {
+		if port := string(m[1]); port != pagePort {
+			return "Allow inbound TCP on port " + port + " in the server's firewall and the hosting provider's. " +
+				"If it is open, this network is blocking it."
+		}
+	}
+	return "Port " + pagePort + " is open, but a proxy terminates TLS before the server. " +
+		"Have it pass TLS through, or give TURN its own port with --turn-listen."
 }
 
 func (r *run) checkPath(ctx context.Context, w mediaPath) (open bool) {
@@ -80,26 +93,33 @@ func (r *run) checkPath(ctx context.Context, w mediaPath) (open bool) {
 		r.advise(w.name, "no response from "+blocked.media, cmp.Or(w.advice, r.adviceForBlocked(w, blocked)))
 		return false
 	case err != nil:
-		r.advise(w.name, err.Error(), "The server refused the echo test: see its log.")
+		r.advise(w.name, err.Error(), adviceRefused)
 		return false
 	}
 	defer ec.leave()
-	if err := ec.speak(ctx); err != nil {
-		r.advise(w.name, err.Error(), "The connection dropped during the test: try again.")
+	return r.measure(ctx, w.name, ec.took, ec.media.Send, &received)
+}
+
+// measure speaks on a path that took some time to connect, and reports what came back.
+func (r *run) measure(
+	ctx context.Context, path string, took time.Duration, send func(client.Frame) error, received *reception,
+) (open bool) {
+	if err := speak(ctx, send); err != nil {
+		r.advise(path, err.Error(), "The connection dropped during the test: try again.")
 		return false
 	}
 	loss, delay := received.stats()
-	detail := fmt.Sprintf("connected in %d ms; round-trip time %d ms, packet loss %d %%", ec.took.Milliseconds(),
+	detail := fmt.Sprintf("connected in %d ms; round-trip time %d ms, packet loss %d %%", took.Milliseconds(),
 		delay.Milliseconds(), loss)
 	if loss > maxLoss {
 		r.advise(
-			w.name,
+			path,
 			detail,
 			"Audio will break up. Try a wired connection instead of Wi-Fi. If all locations show loss, the server's uplink is saturated.",
 		)
 		return true
 	}
-	r.found(w.name, detail)
+	r.found(path, detail)
 	return true
 }
 
@@ -223,12 +243,12 @@ func (p *echoClient) leave() {
 }
 
 // speak sends frames that contain their send time.
-func (p *echoClient) speak(ctx context.Context) error {
+func speak(ctx context.Context, send func(client.Frame) error) error {
 	tick := time.NewTicker(frameTime)
 	defer tick.Stop()
 	for i := range frames {
 		payload := binary.BigEndian.AppendUint64(nil, uint64(time.Now().UnixNano()))
-		if err := p.media.Send(client.Frame{Payload: payload, Level: 20, Voice: true, Marker: i == 0}); err != nil {
+		if err := send(client.Frame{Payload: payload, Level: 20, Voice: true, Marker: i == 0}); err != nil {
 			return err
 		}
 		select {

@@ -1,6 +1,7 @@
 package check
 
 import (
+	"net/url"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -28,5 +29,16 @@ func TestAdviceNamesBlockingSide(t *testing.T) {
 			}
 			require.Contains(t, test.adviceForBlocked(mediaPath{name: "UDP"}, closed), test.want)
 		})
+	}
+}
+
+func TestAdviceForTURNNamesItsPort(t *testing.T) {
+	r := &run{page: &url.URL{Scheme: "https", Host: "voice.example.org"}}
+	for urls, want := range map[string]string{
+		`"turns:voice.example.org:443?transport=tcp"`: "a proxy terminates TLS",
+		`"turn:192.0.2.1:3478?transport=tcp"`:         "Allow inbound TCP on port 3478",
+		`"turn:[2001:db8::1]:3478?transport=tcp"`:     "Allow inbound TCP on port 3478",
+	} {
+		require.Contains(t, r.adviceForTURN([]byte(`[{"urls":[`+urls+`]}]`)), want)
 	}
 }

@@ -1,5 +1,5 @@
 // Package check diagnoses connectivity to a server and suggests fixes. It follows a browser's steps: DNS, TCP, TLS, the
-// web app, the WebSocket, and then audio over UDP, TCP and TURN.
+// web app, the WebSocket, and then audio over UDP, TCP, TURN and a WebSocket.
 package check
 
 import (
@@ -296,6 +296,10 @@ func (r *run) origin() string {
 	return r.page.Scheme + "://" + host
 }
 
+func (r *run) signalURL() string {
+	return strings.Replace(r.page.Scheme, "http", "ws", 1) + "://" + r.page.Host + "/v1/signal"
+}
+
 // isOriginRejected reports whether the server rejected the handshake as cross-origin.
 func isOriginRejected(err error) bool {
 	refused, ok := errors.AsType[*client.HandshakeError](err)
@@ -307,10 +311,9 @@ func isOriginRejected(err error) bool {
 func (r *run) connect(ctx context.Context) (c *client.Client, hello client.ConnectResult, err error) {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
-	address := strings.Replace(r.page.Scheme, "http", "ws", 1) + "://" + r.page.Host + "/v1/signal"
 	header := http.Header{"Origin": {r.origin()}} // as browsers do
 	if c, err = client.Dial(
-		ctx, address, client.Options{Header: header, TLS: r.tlsConfig(), NetDial: r.Dial},
+		ctx, r.signalURL(), client.Options{Header: header, TLS: r.tlsConfig(), NetDial: r.Dial},
 	); err != nil {
 		return nil, hello, err
 	}

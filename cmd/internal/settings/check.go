@@ -150,7 +150,7 @@ func (s *Server) checkProvider() error {
 }
 
 func (s *Server) checkMediaIP() error {
-	for _, ip := range s.MediaIP {
+	for _, ip := range s.GivenMediaIPs() {
 		if ip.IsUnspecified() || ip.IsMulticast() || ip.Zone() != "" {
 			return fmt.Errorf("%s is not a usable unicast address", ip)
 		}

@@ -62,11 +62,12 @@ type Server struct {
 
 	Backups Backups `embed:"" group:"Storage"`
 
-	MediaIP         []netip.Addr  `group:"Media" name:"media-ip" placeholder:"IP" unset:"auto-detected" help:"IP address advertised to clients for audio and video (ICE candidate). Repeatable."`
+	MediaHosts      []mediaHost   `group:"Media" name:"media-ip" placeholder:"IP" unset:"auto-detected" help:"IP address advertised to clients for audio and video (ICE candidate), or a host name whose DNS record is followed. Repeatable."`
 	MediaPort       int           `group:"Media" default:"7880" help:"First media port, UDP and TCP. Each media worker (--media-workers) uses one port. 0 picks free ports."`
 	MediaWorkers    int           `group:"Media" aliases:"lanes" placeholder:"NUMBER" unset:"number of CPUs" help:"Number of media workers, each with its own port, socket and send goroutine. Alias: --lanes."`
 	TURNListen      string        `group:"Media" name:"turn-listen" placeholder:"HOST:PORT" unset:"none" help:"Dedicated TCP listen address for TURN, which relays media for clients on restrictive networks. Useful behind a proxy that terminates TLS. Uses TLS with --domain."`
 	TURNLifetime    time.Duration `group:"Media" name:"turn-lifetime" default:"24h" help:"Lifetime of TURN credentials. Existing allocations outlive it."`
+	WebSocketVoice  string        `group:"Media" name:"websocket-voice" default:"auto" enum:"auto,first,off" help:"Voice over a WebSocket, which needs only HTTPS and has no video: auto uses it where WebRTC does not connect, first starts with it, and off disables it. Clients move to WebRTC when that works."`
 	VideoSlots      int           `group:"Media" default:"8" help:"Maximum video streams (cameras and screen shares) forwarded to each participant. 0 disables video."`
 	RoomLimit       int           `group:"Media" default:"2000" placeholder:"PEOPLE" help:"Maximum participants per room, across all nodes. Every participant is notified of all others."`
 	RoomQuality     int           `group:"Media" placeholder:"KBIT" unset:"no cap" help:"Audio bitrate cap per participant in kbit/s, 16 to 256. Hosts can set a lower cap for their rooms."`
@@ -112,7 +113,9 @@ type Server struct {
 
 	// OwnKey is true if the server generated APIKey itself, so no external backend has it.
 	OwnKey bool `kong:"-"`
-	// MediaByName is true if MediaIP was resolved from Name.
+	// MediaIP has the addresses of MediaHosts, or those that were derived at startup.
+	MediaIP []netip.Addr `kong:"-"`
+	// MediaByName is true if MediaIP was resolved from MediaNames.
 	MediaByName bool `kong:"-"`
 }
 
@@ -121,6 +124,7 @@ func (s *Server) AfterApply() error {
 	if s.RedirectListen == noAddress {
 		s.RedirectListen = ""
 	}
+	s.MediaIP = s.GivenMediaIPs()
 	return nil
 }
 

@@ -206,6 +206,8 @@ func TestEverySetting(t *testing.T) {
 		RoomQuality:     64,
 		Redis:           "redis://h",
 		Node:            "n",
+		MediaHosts:      []mediaHost{"192.0.2.1", "2001:db8::1"},
+		WebSocketVoice:  "auto",
 		MediaIP:         []netip.Addr{netip.MustParseAddr("192.0.2.1"), netip.MustParseAddr("2001:db8::1")},
 		ClusterListen:   "127.0.0.1:4",
 		ClusterJoin:     []string{"a:1", "b:2"},
