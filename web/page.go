@@ -14,8 +14,10 @@ type appHandler struct {
 	frameAncestors func() []string
 }
 
-// component is the script that defines <hubbub-room> for other sites.
-const component = "hubbub-room.js"
+// isComponent reports whether a file is the script that defines <hubbub-room> for other sites, or is loaded by it.
+func isComponent(name string) bool {
+	return name == "hubbub-room.js" || strings.HasPrefix(name, "assets/hubbub-room-")
+}
 
 func (p appHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	p.setSecurityHeaders(w.Header(), r)
@@ -30,7 +32,7 @@ func (p appHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if a, ok := p.assets[name]; ok {
-		if name == component {
+		if isComponent(name) {
 			// Cross-origin module scripts require CORS (HTML, "fetch a single module script").
 			w.Header().Set("Access-Control-Allow-Origin", "*")
 		}

@@ -34,4 +34,5 @@ const readme = await readFile(new URL("README.md", root), "utf8");
 await writeFile(new URL("dist/README.md", root), readme.replace(/\[([^\]]+)\]\((?!https?:|#)[^)]*\)/gu, "$1"));
 await copyFile(new URL("../../LICENSE", root), new URL("dist/LICENSE", root));
 await import("./packaged-worker.mjs");
+await import("./packaged-worklet.mjs");
 await import("./notices.mjs");

@@ -1,5 +1,6 @@
 import { Accounts } from "./account.js";
 import { Asides } from "./media/asides.js";
+import { Transports } from "./media/transports.js";
 import { Admin } from "./admin.js";
 import { Bots } from "./bots.js";
 import { Calls } from "./calls.js";
@@ -134,8 +135,10 @@ export class Client extends Emitter<ClientEvents> {
       this.emit("call", call);
       this.#current.leaveFinishedCall();
     });
+    const transports = Transports.of(this.#session);
     this.#current = new CurrentRoom({
       session: this.#session,
+      transports,
       options,
       calls: this.#calls,
       connect: () => this.connect(),
@@ -144,7 +147,8 @@ export class Client extends Emitter<ClientEvents> {
     this.asides = new Asides({
       request,
       notify,
-      configuration: async () => ({ iceServers: [...(await this.#session.relays())] }),
+      configuration: () => transports.configuration(),
+      transports,
       holdBack: () => this.room?.holdBack(),
       room: () => this.room,
       changed: () => this.room?.publishingChanged(),

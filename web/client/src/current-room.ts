@@ -1,7 +1,7 @@
 import type { Calls } from "./calls.js";
 import { AbsenceWatch } from "./connection/absence.js";
 import type { Link } from "./connection/link.js";
-import type { Rejoin, Session } from "./connection/session.js";
+import type { Rejoin } from "./connection/session.js";
 import { TabClaims } from "./connection/tab-claims.js";
 import { abortable, onAbort } from "./core/abort.js";
 import { HubbubError } from "./core/errors.js";
@@ -11,10 +11,9 @@ import { CALL_PREFIX, wantsEncryption } from "./encryption/room-encryption.js";
 import { acquirePreferred, trackOf } from "./media/microphone.js";
 import type { JoinOptions } from "./media/room-options.js";
 import { Spare } from "./media/spare.js";
-import { Room } from "./room.js";
+import { Room, type RoomParts } from "./room.js";
 
-export interface CurrentRoomParts {
-  readonly session: Session;
+export interface CurrentRoomParts extends RoomParts {
   readonly options: ClientOptions;
   readonly calls: Calls;
   readonly connect: () => Promise<unknown>;
@@ -130,7 +129,7 @@ export class CurrentRoom {
     signal: AbortSignal,
   ): Promise<Room> {
     signal.throwIfAborted();
-    const { session, calls } = this.#parts;
+    const { calls } = this.#parts;
     const { microphone } = options;
     const owned = microphone === true;
     // In parallel, because the permission prompt may take a while.
@@ -142,7 +141,7 @@ export class CurrentRoom {
     let room: Room;
     try {
       if (connected.status === "rejected") throw connected.reason;
-      room = await Room.enter(session, name, options, { track: track.value, owned, spare: await spare }, signal);
+      room = await Room.enter(this.#parts, name, options, { track: track.value, owned, spare: await spare }, signal);
       signal.throwIfAborted();
     } catch (error) {
       if (owned && track.value?.readyState === "live") track.value.stop();

@@ -7,7 +7,8 @@ import type { Link } from "./connection/link.js";
 import type { Answered } from "./media/media.js";
 import { Mute } from "./media/mute.js";
 import type { RoomEvents } from "./media/room-options.js";
-import type { Offer, Peer } from "./media/peer.js";
+import type { Connection } from "./media/connection.js";
+import type { JoinMedia } from "./media/media-handlers.js";
 import type { JoinResult, KeyChange, LeaveReason, Participant } from "./core/protocol.js";
 import { Roster } from "./roster.js";
 import type { Rejoin, Session } from "./connection/session.js";
@@ -142,7 +143,7 @@ export class Membership {
   }
 
   /** The first `join`. `takeSpare` may provide a connection that needs no offer. */
-  async enter(muted: boolean, takeSpare: (link: Link) => Peer | undefined): Promise<void> {
+  async enter(muted: boolean, takeSpare: (link: Link) => Connection | undefined): Promise<void> {
     const { session, audio } = this.#parts;
     for (let tries = 1; ; tries++) {
       const link = await session.ready();
@@ -196,10 +197,10 @@ export class Membership {
     return { mediaReady: Promise.resolve() };
   }
 
-  /** Fetches a snapshot on the current link and, with an offer, a new media connection. */
-  async joinAgain(offer?: Offer): Promise<Answered> {
+  /** Fetches a snapshot on the current link and, with `media`, another media connection. */
+  async joinAgain(media?: JoinMedia): Promise<Answered> {
     const link = this.#link;
-    const joined = await this.#requestJoin(link, offer);
+    const joined = await this.#requestJoin(link, media);
     if (link === this.#link && !this.#left) this.#joined(joined);
     return joined;
   }
@@ -228,7 +229,7 @@ export class Membership {
     this.#mute?.close();
   }
 
-  #begin(link: Link, joined: JoinResult, muted: boolean, peer: Peer | undefined): void {
+  #begin(link: Link, joined: JoinResult, muted: boolean, peer: Connection | undefined): void {
     const { audio, video, chat, emit } = this.#parts;
     this.#link = link;
     this.#claim = joined.claim;
@@ -314,7 +315,7 @@ export class Membership {
     this.#parts.emit("locked", locked);
   }
 
-  #requestJoin(link: Link, media: Offer | { keepMedia: boolean } | undefined, muted = this.muted): Promise<JoinResult> {
+  #requestJoin(link: Link, media: JoinMedia | undefined, muted = this.muted): Promise<JoinResult> {
     // Never send `muted: false`: a host may have muted us while we were disconnected.
     const params = {
       room: this.#parts.name,

@@ -11,6 +11,7 @@ import type {
   MediaState,
   RoomEvents,
   VideoStatus,
+  WebSocketVoice,
 } from "./media/room-options.js";
 import type { ScreenMode, ShareScreenOptions } from "./media/screen.js";
 import type { Video } from "./media/video.js";
@@ -41,6 +42,11 @@ export abstract class RoomMedia extends Emitter<RoomEvents> {
 
   get mediaProblem(): MediaProblem | undefined {
     return this.audio.media.problem;
+  }
+
+  /** Whether voice travels over a WebSocket, which has no video. Changes emit `media`. */
+  get webSocketVoice(): WebSocketVoice {
+    return this.audio.media.webSocketVoice;
   }
 
   get deafened(): boolean {

@@ -27,6 +27,7 @@ import type { Rejoin, Session } from "./connection/session.js";
 import { Background } from "./media/background.js";
 import { RoomAudio } from "./media/audio.js";
 import { DEFAULT_SLOTS, Spare } from "./media/spare.js";
+import type { Transports } from "./media/transports.js";
 import { Gate } from "./encryption/gate.js";
 import { RoomHosting } from "./room-hosting.js";
 import { Video } from "./media/video.js";
@@ -46,6 +47,12 @@ const displacedTo = (elsewhere: string): Ended => ({
   message: "the user has entered voice in another tab or on another device",
   elsewhere,
 });
+
+/** @internal What the rooms of a client share. */
+export interface RoomParts {
+  readonly session: Session;
+  readonly transports: Transports;
+}
 
 const slotsFor = (session: Session, { slots = DEFAULT_SLOTS }: JoinOptions): number =>
   Math.min(session.welcome.limits.slots, Math.max(0, slots));
@@ -89,24 +96,30 @@ export class Room extends RoomHosting {
   #publishing: Publishing | undefined;
   #afterAbsence = false;
 
-  private constructor(session: Session, name: string, options: JoinOptions, keyring: Keyring | undefined) {
+  private constructor(
+    { session, transports }: RoomParts,
+    name: string,
+    options: JoinOptions,
+    keyring: Keyring | undefined,
+  ) {
     super();
     this.name = name;
     this.#session = session;
     const emit = <K extends keyof RoomEvents>(event: K, ...args: Parameters<RoomEvents[K]>) => {
       if (CHANGE_PUBLISHING.has(event)) this.publishingChanged();
+      if (event === "media") this.video.transportChanged();
       this.emit(event, ...args);
     };
     const request: RequestFn = async (method, params, how) => this.request(method, params, how);
     const slots = slotsFor(session, options);
     const { video } = options;
     this.audio = new RoomAudio(slots, video, slots > 0 || Boolean(options.microphone) || video !== undefined, {
-      configuration: async () => ({ iceServers: [...(await session.relays())] }),
+      transports,
       negotiate: async (offer) => {
         this.assertJoined();
         return this.#membership.link!.request("negotiate", offer);
       },
-      join: (offer) => this.#membership.joinAgain(offer),
+      join: (media) => this.#membership.joinAgain(media),
       ready: () => session.ready(),
       // If this fails, the next `join` has the value, or the server is too old to mix.
       acceptsMix: (enabled) => void request("set_mix", { enabled }, { repeat: true }).catch(() => undefined),
@@ -195,16 +208,17 @@ export class Room extends RoomHosting {
 
   /** @internal Use `Client.join`. `owned`: the room may stop the track. */
   static async enter(
-    session: Session,
+    parts: RoomParts,
     name: string,
     options: JoinOptions,
     { track, owned, spare }: { track: MediaStreamTrack | null; owned: boolean; spare: Spare | undefined },
     signal: AbortSignal,
   ): Promise<Room> {
+    const { session, transports } = parts;
     const pending = RoomEncryption.keyringFor(name, options);
     const keyring = pending && (await pending);
     signal.throwIfAborted();
-    const room = new Room(session, name, options, keyring);
+    const room = new Room(parts, name, options, keyring);
     room.audio.begin(track, owned);
     room.audio.media.playbackDelay = options.playbackDelay;
     // Until `join` has resolved. The server handles this `leave` after the `join`, and before the next one.
@@ -215,7 +229,7 @@ export class Room extends RoomHosting {
     try {
       if (options.music) await room.setMusic(true);
       await room.#membership.enter(options.muted ?? track === null, (link) =>
-        spare?.take(link, slotsFor(session, options)),
+        transports.prefersWebSocket ? undefined : spare?.take(link, slotsFor(session, options)),
       );
       room.assertJoined();
       if (track && !room.microphone) room.#membership.mute(); // the track ended while joining

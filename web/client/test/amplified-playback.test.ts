@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { Playback, type Listening } from "../src/media/playback.js";
+import type { Listening } from "../src/media/listening.js";
+import { Playback } from "../src/media/playback.js";
 import { fakeBrowser, FakeAudio, FakeReceiver } from "./fakes/browser.js";
 
 class FakeNode {

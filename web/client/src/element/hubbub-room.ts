@@ -339,7 +339,8 @@ export class HubbubRoom extends Base {
     if (!room) return problem ? words.problems[problem] : "";
     if (reconnecting) return words.reconnecting;
     if (room.encryption.state === "failed") return describeFailure(words, room.encryption);
-    if (room.mediaProblem === "blocked") return words.soundBlocked;
+    if (room.mediaProblem === "blocked")
+      return room.webSocketVoice === "unsupported" ? words.noFallback : words.soundBlocked;
     if (room.mediaProblem === "unsupported") return words.soundUnsupported;
     if (room.mediaProblem) return words.noSound;
     if (typeof restriction === "object") return describeRestriction(words, restriction);

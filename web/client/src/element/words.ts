@@ -78,7 +78,8 @@ const en = {
   allowUnencrypted: "Continue without encryption",
   reconnecting: "Connection lost. Reconnecting…",
   noSound: "Voice disconnected. Reconnecting…",
-  soundBlocked: "Can’t connect to voice. Your network may be blocking it.",
+  soundBlocked: "Can’t connect to voice. Your network or the server may be blocking it.",
+  noFallback: "Can’t connect to voice. WebRTC is blocked, and this browser can’t use HTTPS instead.",
   soundUnsupported: "This browser doesn’t support voice.",
   /** Microphone errors. */
   microphones: {
@@ -191,7 +192,8 @@ const zh: Words = {
   allowUnencrypted: "不加密并继续",
   reconnecting: "连接已断开，正在重新连接…",
   noSound: "语音已断开，正在重新连接…",
-  soundBlocked: "无法连接语音，可能被当前网络阻止。",
+  soundBlocked: "无法连接语音，可能被当前网络或服务器阻止。",
+  noFallback: "无法连接语音：WebRTC 被阻止，且此浏览器无法改用 HTTPS。",
   soundUnsupported: "此浏览器不支持语音。",
   microphones: {
     denied: "麦克风权限被禁止，您已静音。请在地址栏中允许使用麦克风，然后取消静音。",

@@ -1,7 +1,9 @@
 import { Emitter } from "../core/emitter.js";
 import { HubbubError, toHubbubError } from "../core/errors.js";
+import type { Connection, Player } from "./connection.js";
+import type { Listening } from "./listening.js";
 import { Peer } from "./peer.js";
-import { Playback, type Listening } from "./playback.js";
+import { FALLBACK_DELAY, Transports } from "./transports.js";
 import type { Aside as AsideState, AsidePerson, User } from "../core/protocol.js";
 import type { NotifyFn, RequestFn } from "../connection/rpc-types.js";
 import { sleep } from "../core/sleep.js";
@@ -13,6 +15,8 @@ export interface AsidesParts {
   request: RequestFn;
   notify: NotifyFn;
   configuration: () => Promise<RTCConfiguration>;
+  /** @internal The client's. Without it, whispers use only WebRTC. */
+  transports?: Transports;
   /** Withholds the microphone from the room. Returns undefined if there is no microphone. */
   holdBack: () => HeldBack | undefined;
   /** The current room, whose deafen, volumes and encryption apply to whispers too. */
@@ -42,6 +46,7 @@ type AsidesOptions = Omit<AsidesParts, "room" | "incoming"> &
 /** State shared by all voice whispers of a client. */
 interface Shared {
   readonly listening: Listening;
+  readonly transports: Transports;
   /** By user ID. Users without an entry play at their room volume. */
   volumes: ReadonlyMap<string, number>;
   /** Cuts the release delay of other whispers short, so that they do not carry the start of this one. */
@@ -71,10 +76,10 @@ export class Aside extends Emitter<AsideEvents> {
   readonly #parts: AsidesParts;
   readonly #shared: Shared;
   #state: AsideState;
-  #peer: Peer | undefined;
+  #peer: Connection | undefined;
   /** The last connection that was replaced because its encryption worker never started. */
-  #replaced: Peer | undefined;
-  #playback: Playback | undefined;
+  #replaced: Connection | undefined;
+  #playback: Player | undefined;
   /** Set if it is end-to-end encrypted. */
   #key: WhisperKey | undefined;
   #held: HeldBack | undefined;
@@ -223,13 +228,11 @@ export class Aside extends Emitter<AsideEvents> {
   async connect(negotiate: (offer: string) => Promise<string>): Promise<void> {
     this.silence();
     const previous = this.#peer;
-    const peer = new Peer(
-      await this.#parts.configuration(),
-      this.to.length,
-      undefined,
-      () => this.#peerChanged(peer),
-      this.#key?.frames.connection(),
-    );
+    const peer = await this.#shared.transports.open({
+      slots: this.to.length,
+      newCipher: () => this.#key?.frames.connection(),
+      changed: (changed) => this.#peerChanged(changed),
+    });
     this.#peer = peer;
     try {
       await peer.accept(await negotiate((await peer.offer()).offer));
@@ -241,10 +244,11 @@ export class Aside extends Emitter<AsideEvents> {
     }
     this.#playback?.close();
     if (this.ended) return peer.close();
-    this.#playback = new Playback(peer.receivers, this.#shared.listening, () => undefined);
+    this.#playback = peer.play(this.#shared.listening, () => undefined);
     this.#bindSlots();
     this.#applyVolumes();
     this.#playback.start();
+    void this.#fallBackUnlessUp(peer);
   }
 
   /** @internal */
@@ -304,10 +308,22 @@ export class Aside extends Emitter<AsideEvents> {
     this.#peer?.setOccupants(mids.map((mid) => ({ mid, participant: slots[mid] ?? null, source: "microphone" })));
   }
 
-  #peerChanged(peer: Peer): void {
+  /** A whisper stays on a WebSocket, since it is short. */
+  async #fallBackUnlessUp(peer: Connection): Promise<void> {
+    const { transports } = this.#shared;
+    await peer.settled(FALLBACK_DELAY);
+    const isDown = () => peer === this.#peer && peer instanceof Peer && !peer.hasPath && peer.state !== "failed";
+    if (!isDown() || !(await transports.canFallBack()) || !isDown()) return;
+    transports.failed(peer);
+    await this.join().catch(() => this.disconnect());
+  }
+
+  #peerChanged(peer: Connection): void {
     if (peer !== this.#peer) return;
     if (peer.state === "connected" && peer.cipher?.isStale()) this.apply();
     this.emit("changed");
+    if (peer.state === "disconnected") void this.#fallBackUnlessUp(peer);
+    if (peer.state === "failed" && !peer.everConnected) this.#shared.transports.failed(peer);
     if (peer.state === "failed") void this.join().catch(() => this.disconnect());
   }
 }
@@ -317,13 +333,7 @@ export class Asides {
   /** Whether to accept incoming whispers. Senders can see whether they were accepted. */
   listens = false;
   readonly #parts: AsidesParts;
-  readonly #shared: Shared = {
-    listening: { deafened: false, speaker: "" },
-    volumes: new Map(),
-    silenceOthers: (aside) => {
-      for (const other of this.#open.values()) if (other !== aside) other.silence();
-    },
-  };
+  readonly #shared: Shared;
   #deafened = false;
   readonly #open = new Map<string, Aside>();
 
@@ -337,6 +347,15 @@ export class Asides {
       room: () => parts.room?.(),
       incoming: (aside) => (parts.incoming ? parts.incoming(aside) : parts.heard(aside)),
       changed: () => parts.changed?.(),
+    };
+    this.#shared = {
+      listening: { deafened: false, speaker: "" },
+      transports:
+        parts.transports ?? new Transports({ configuration: this.#parts.configuration, webSocket: () => undefined }),
+      volumes: new Map(),
+      silenceOthers: (aside) => {
+        for (const other of this.#open.values()) if (other !== aside) other.silence();
+      },
     };
   }
 

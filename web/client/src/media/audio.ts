@@ -2,7 +2,7 @@ import { ActivityPoll } from "./activity-poll.js";
 import { Capture } from "./capture.js";
 import type { Hint } from "../connection/environment.js";
 import { HubbubError } from "../core/errors.js";
-import { Media, type Answered, type Prepared } from "./media.js";
+import { Media, type MediaHandlers, type Prepared } from "./media.js";
 import {
   acquireMicrophone,
   canSelectSpeaker,
@@ -13,17 +13,12 @@ import {
 import { Leveling } from "./leveling.js";
 import type { ConnectionQuality, LevelingOptions, RoomEvents } from "./room-options.js";
 import { OwnVoice } from "./local-level.js";
-import type { Offer } from "./peer.js";
-import type { NegotiateResult, Participant, Slot } from "../core/protocol.js";
+import type { Participant, Slot } from "../core/protocol.js";
 import { Placement } from "./placement.js";
 import { Speakers } from "./speakers.js";
 import type { HeldBack } from "./held-back.js";
 
-export interface AudioHandlers {
-  configuration: () => Promise<RTCConfiguration>;
-  negotiate: (offer: Offer) => Promise<NegotiateResult>;
-  join: (offer: Offer) => Promise<Answered>;
-  ready: () => Promise<unknown>;
+export interface AudioHandlers extends Pick<MediaHandlers, "transports" | "negotiate" | "join" | "ready"> {
   /** `acceptsMix` changed. */
   acceptsMix: (accepts: boolean) => void;
   /** The sharing participants whose screen audio has the volume 0. Also called without a change. */
@@ -76,7 +71,7 @@ export class RoomAudio {
     this.#handlers = handlers;
     this.#wanted = wanted;
     this.media = new Media(slots, videoSlots, {
-      configuration: handlers.configuration,
+      transports: handlers.transports,
       negotiate: handlers.negotiate,
       join: handlers.join,
       ready: handlers.ready,

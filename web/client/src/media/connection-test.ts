@@ -58,6 +58,8 @@ export interface TestFinding {
   readonly value?: number;
   /** The server ports that were tried. */
   readonly ports?: readonly number[];
+  /** For `websocket`: the server and this browser can also carry voice that way, if no other transport works. */
+  readonly voice?: boolean;
 }
 
 export interface TestedServer {
@@ -109,7 +111,8 @@ export async function testConnection(server: TestedServer, found: (finding: Test
     return skip("clock", "udp", "tcp", "turn", "roundTrip", "loss");
   }
   if (!reachable) reportReachable();
-  found({ step: "websocket", result: "good" });
+  const voice = welcome.webSocketVoice !== undefined && typeof AudioEncoder !== "undefined";
+  found({ step: "websocket", result: "good", ...(voice && { voice }) });
   found(await compareClocks(server));
   await probeTransports(server, welcome.iceServers, found);
 }

@@ -2,19 +2,22 @@ import type { Hint } from "../connection/environment.js";
 import { isSignalingDown, reach, whileReaching } from "../connection/reach.js";
 import { HubbubError, toHubbubError } from "../core/errors.js";
 import { sleep } from "../core/sleep.js";
+import type { Connection, Offer, Player } from "./connection.js";
 import { Drain } from "./drain.js";
-import type { ConnectionQuality, MediaProblem, MediaState } from "./room-options.js";
+import { Fallback } from "./fallback.js";
+import type { ConnectionQuality, MediaProblem, MediaState, WebSocketVoice } from "./room-options.js";
 import type { Gate } from "../encryption/gate.js";
 import { LipSync } from "./lip-sync.js";
 import type { Answered, MediaHandlers, Prepared } from "./media-handlers.js";
 import { Monitor } from "./monitor.js";
 import { Outgoing } from "./outgoing.js";
-import { Peer, type Offer } from "./peer.js";
+import { Peer } from "./peer.js";
 import { isAndroid } from "./platform.js";
-import { Playback, type Listening } from "./playback.js";
+import type { Listening } from "./listening.js";
 import type { NegotiateResult, Slot, Source } from "../core/protocol.js";
-import { assess, readCounters, type Counters } from "./quality.js";
+import { assess, type Counters } from "./quality.js";
 import { SlotTable } from "./slot-table.js";
+import type { Layout } from "./transports.js";
 import type { VideoTransceivers } from "./video-transceivers.js";
 
 export type { Answered, MediaHandlers, Prepared };
@@ -34,20 +37,22 @@ const MAX_VIDEO_SLOTS = 12;
 const HANDOVER_TIMEOUT = 8_000;
 
 /**
- * A room's media connection: a `Peer` and its `Playback`. It recovers from failures with an ICE restart (which keeps
- * the keys and costs about 200 ms of audio), then with a new connection through `join` that carries over all tracks.
+ * A room's `Connection` and its `Player`. It recovers from failures with an ICE restart (which keeps the keys and costs
+ * about 200 ms of audio), then with a new connection through `join` that carries over all tracks.
  */
 export class Media {
   readonly #handlers: MediaHandlers;
   readonly #slotCount: number;
   readonly listening: Listening = { deafened: false, speaker: "" };
-  #peer: Peer | undefined;
+  readonly #fallback: Fallback;
+  #peer: Connection | undefined;
   #monitor: Monitor | undefined;
-  #playback: Playback | undefined;
+  #playback: Player | undefined;
   /** A new connection's playback waits for it. */
   playbackDelay: Promise<void> | undefined;
   #state: MediaState = "none";
   #problem: MediaProblem | undefined;
+  #webSocketVoice: WebSocketVoice = "unused";
   readonly #table = new SlotTable();
   /** Slot updates for a connection that is answered but not yet in use. */
   #early: Slot[] | undefined;
@@ -66,12 +71,20 @@ export class Media {
   #failures = 0;
   #closed = false;
   #blocked = false;
-  #counters: { peer: Peer; at: Counters } | undefined;
+  #counters: { peer: Connection; at: Counters } | undefined;
 
   constructor(slots: number, videoSlots: number | undefined, handlers: MediaHandlers) {
     this.#slotCount = slots;
     this.#videoSlots = videoSlots === undefined ? undefined : bounded(videoSlots);
     this.#handlers = handlers;
+    this.#fallback = new Fallback(handlers.transports, {
+      current: () => this.#peer,
+      isSilent: () => this.#monitor?.isSilent === true,
+      replace: () => void this.#recoverNext(),
+      openWebRTC: async () => this.#withMusic(await handlers.transports.openWebRTC(this.#layout)),
+      negotiateAhead: (offer) => handlers.negotiate({ ...offer, ahead: true }),
+      switchTo: (peer) => this.#switchTo(peer),
+    });
   }
 
   get state(): MediaState {
@@ -80,6 +93,10 @@ export class Media {
 
   get problem(): MediaProblem | undefined {
     return this.#problem;
+  }
+
+  get webSocketVoice(): WebSocketVoice {
+    return this.#webSocketVoice;
   }
 
   get slots(): readonly Slot[] {
@@ -92,12 +109,12 @@ export class Media {
 
   /** The video m-lines of the current connection. */
   get videoTransceivers(): VideoTransceivers | undefined {
-    return this.#peer?.video;
+    return this.#webRTC?.video;
   }
 
   /** Whether the server rejected video. */
   get videoRejected(): boolean {
-    return this.#peer?.videoRejected ?? false;
+    return this.#webRTC?.videoRejected ?? false;
   }
 
   /** Whether the connection is reusable after signaling resumes, so that `join` needs no offer. */
@@ -110,19 +127,11 @@ export class Media {
     );
   }
 
-  /** Creates a connection and its offer, or undefined without WebRTC. The caller closes `peer` if unused. */
+  /** Creates a connection and its offer, or undefined without a transport. The caller closes `peer` if unused. */
   async prepare(): Promise<Prepared | undefined> {
-    let peer: Peer | undefined;
+    let peer: Connection | undefined;
     try {
-      const configuration = await this.#handlers.configuration();
-      peer = new Peer(
-        configuration,
-        this.#slotCount,
-        this.#videoSlots,
-        (changed) => this.#peerChanged(changed),
-        this.#outgoing.gate.newCipher(),
-      );
-      peer.music = this.#music;
+      peer = this.#withMusic(await this.#handlers.transports.open(this.#layout));
       return { peer, description: await peer.offer() };
     } catch {
       peer?.close();
@@ -135,12 +144,12 @@ export class Media {
    * Switches to the answered connection. The old one plays until the new one connects or fails, at which point this
    * resolves.
    */
-  async adopt(peer: Peer, { answer, keptMedia, room, slots }: Answered): Promise<void> {
+  async adopt(peer: Connection, { answer, keptMedia, room, slots }: Answered): Promise<void> {
     const old = { peer: this.#peer, playback: this.#playback };
     if (this.#closed) return peer.close();
     const early: Slot[] = (this.#early = []);
     if (keptMedia) {
-      this.#setState("connecting", undefined);
+      if (!old.peer) this.#setState("connecting", undefined);
       await sleep(0); // the caller of `join` may yet mute or deafen
       if (this.#closed) return peer.close();
       peer.changed = (changed) => this.#peerChanged(changed);
@@ -149,7 +158,8 @@ export class Media {
     this.#use(peer);
     this.#recoveryDeferred = false;
     this.#watch(CONNECT_TIMEOUT, () => this.#failed());
-    if (this.#state !== "connected") this.#setState("connecting", undefined);
+    if (peer instanceof Peer) this.#fallback.expect(peer);
+    this.#setState(this.#state === "connected" ? "connected" : "connecting", undefined);
     try {
       if (keptMedia) this.#peerChanged(peer);
       else if (answer === undefined) throw new Error("server sent no SDP answer");
@@ -169,17 +179,20 @@ export class Media {
     if (peer.music !== this.#music) void this.#negotiateMusic(peer).catch(() => undefined);
     if (this.#videoSlots !== undefined) void this.showVideo(this.#videoSlots).catch(() => undefined);
     if (this.playbackDelay) await this.playbackDelay;
-    const playback = new Playback(peer.receivers, this.listening, () => this.#blockedChanged());
+    const playback = peer.play(this.listening, () => this.#blockedChanged());
     if (old.peer?.state === "connected") await peer.settled(HANDOVER_TIMEOUT);
-    if (peer.drain) await peer.drain.finish(room?.participants ?? []);
-    peer.drain?.close();
-    peer.drain = undefined;
+    if (peer instanceof Peer && peer.drain) {
+      await peer.drain.finish(room?.participants ?? []);
+      peer.drain?.close();
+      peer.drain = undefined;
+    }
     if (this.#closed || this.#peer !== peer) playback.close();
     else {
       this.#playback = playback;
       this.#early = undefined;
       this.#handlers.receivers(peer.receivers);
-      this.#handlers.videoReceivers(peer.videoReceivers);
+      this.#handlers.videoReceivers(this.#webRTC?.videoReceivers ?? new Map());
+      this.#table.retain(slots);
       this.setSlots([...slots, ...early]); // updates are newer than the answer
       playback.start();
     }
@@ -191,7 +204,7 @@ export class Media {
 
   /** Before `close`: gives up the connection if another room can use it, and resolves with it once it is silent. */
   release(): Promise<Peer | undefined> | undefined {
-    const peer = this.#peer;
+    const peer = this.#webRTC;
     if (!peer?.isReusable || this.#recovery || this.#early) return undefined;
     this.#use(undefined);
     peer.drain = new Drain(peer.receivers);
@@ -286,12 +299,12 @@ export class Media {
 
   /**
    * Ensures at least this many video slots, renegotiating if needed. Rejects if the server refuses. While disconnected,
-   * it applies to the next connection.
+   * or on a WebSocket, it applies to the next connection.
    */
   async showVideo(slots: number): Promise<void> {
     const before = this.#videoSlots;
     const wanted = (this.#videoSlots = Math.max(bounded(slots), before ?? 0));
-    for (let peer = this.#peer; peer && !peer.hasVideo(wanted); peer = this.#peer) {
+    for (let peer = this.#webRTC; peer && !peer.hasVideo(wanted); peer = this.#webRTC) {
       try {
         await peer.negotiate((offer) => this.#negotiate(offer), { videoSlots: wanted });
         if (peer !== this.#peer) continue;
@@ -351,6 +364,7 @@ export class Media {
     // After a network change the old path looks healthy for seconds. Other hints do not justify disturbing a working
     // connection.
     const moved = hint === "network" || hint === "online";
+    if (moved) this.#fallback.networkChanged();
     if (moved || this.#state !== "connected") void this.#recover({ replace: this.#state === "failed" });
   }
 
@@ -358,9 +372,8 @@ export class Media {
   async quality(signalling: number | undefined, shown: ReadonlySet<string>): Promise<ConnectionQuality | undefined> {
     const peer = this.#peer;
     if (!peer) return undefined;
-    const report = await peer.stats();
     const before = this.#counters?.peer === peer ? this.#counters.at : undefined;
-    const at = readCounters(report, before);
+    const at = await peer.counters(before);
     this.#counters = { peer, at };
     return assess(before, at, { connected: peer.state === "connected", signalling, shown });
   }
@@ -376,13 +389,35 @@ export class Media {
     this.#state = "none";
   }
 
-  #use(peer: Peer | undefined): void {
+  get #webRTC(): Peer | undefined {
+    return this.#peer instanceof Peer ? this.#peer : undefined;
+  }
+
+  get #layout(): Layout {
+    return {
+      slots: this.#slotCount,
+      videoSlots: this.#videoSlots,
+      newCipher: () => this.#outgoing.gate.newCipher(),
+      changed: (changed) => this.#peerChanged(changed),
+    };
+  }
+
+  #withMusic<C extends Connection>(peer: C): C {
+    peer.music = this.#music;
+    return peer;
+  }
+
+  #use(peer: Connection | undefined): void {
     this.#peer = peer;
+    this.#fallback.stop();
     if (peer) this.#outgoing.add(peer);
     this.#monitor?.close();
     this.#monitor =
-      peer &&
-      new Monitor(peer, { reach: (signal) => reach(this.#handlers.ready, signal), dead: () => this.#pathDied() });
+      this.#webRTC &&
+      new Monitor(this.#webRTC, {
+        reach: (signal) => reach(this.#handlers.ready, signal),
+        dead: () => this.#pathDied(),
+      });
   }
 
   /** In other states, recovery is under way. */
@@ -394,7 +429,7 @@ export class Media {
   #synchronize(): void {
     this.#lipSync.update(
       this.#table.occupied,
-      (mid) => this.#peer?.receivers.get(mid) ?? this.#peer?.videoReceivers.get(mid),
+      (mid) => this.#webRTC?.receivers.get(mid) ?? this.#webRTC?.videoReceivers.get(mid),
     );
   }
 
@@ -411,7 +446,7 @@ export class Media {
     return this.#outgoing.send();
   }
 
-  async #negotiateMusic(peer: Peer): Promise<void> {
+  async #negotiateMusic(peer: Connection): Promise<void> {
     peer.music = this.#music;
     try {
       await peer.negotiate((offer) => this.#negotiate(offer));
@@ -433,12 +468,14 @@ export class Media {
     return answered;
   }
 
-  #peerChanged(peer: Peer): void {
+  #peerChanged(peer: Connection): void {
     if (peer !== this.#peer) return;
     switch (peer.state) {
       case "connected":
         clearTimeout(this.#timer);
         this.#failures = 0;
+        this.#handlers.transports.worked(peer);
+        if (!this.#webRTC) this.#fallback.seekReturn(peer);
         this.#setState("connected", undefined);
         break;
       case "disconnected":
@@ -446,7 +483,8 @@ export class Media {
         this.#watch(DISCONNECTED_GRACE, () => void this.#recover());
         break;
       case "failed":
-        if (peer.cutOff && this.#state === "connected") this.#setState("disconnected", "lost");
+        if (!this.#restartable && this.#state === "connected") this.#setState("disconnected", "lost");
+        if (!peer.everConnected) this.#handlers.transports.failed(peer);
         void this.#recover({ replace: !peer.everConnected });
         break;
     }
@@ -462,21 +500,48 @@ export class Media {
   }
 
   #recover({ replace = false } = {}): Promise<void> {
-    this.#recovery ??= whileReaching(this.#handlers.ready, () =>
-      replace || !this.#peer || this.#peer.cutOff || this.#isOutdated ? this.#replace() : this.#restart(this.#peer),
-    ).finally(() => (this.#recovery = undefined));
+    this.#recovery ??= whileReaching(this.#handlers.ready, () => {
+      const peer = this.#restartable;
+      return replace || !peer || this.#isOutdated ? this.#replace() : this.#restart(peer);
+    }).finally(() => (this.#recovery = undefined));
     return this.#recovery;
+  }
+
+  /** Replaces the connection after any recovery in progress, unless that does. */
+  async #recoverNext(): Promise<void> {
+    const peer = this.#peer;
+    await this.#recovery;
+    if (peer === this.#peer) await this.#recover({ replace: true });
+  }
+
+  /** The connection, if an ICE restart can repair it. */
+  get #restartable(): Peer | undefined {
+    return this.#webRTC?.cutOff ? undefined : this.#webRTC;
+  }
+
+  /** Moves to a connection that the server holds. Nothing else replaces the connection meanwhile. */
+  async #switchTo(peer: Peer): Promise<boolean> {
+    if (this.#recovery || this.#early) return false;
+    const switching = this.#handlers.join({ keepMedia: true }).then(async (answered) => {
+      if (answered.keptMedia) await this.adopt(peer, answered);
+      return answered.keptMedia === true;
+    });
+    const finish = () => void (this.#recovery = undefined);
+    // The WebSocket may have failed meanwhile.
+    this.#recovery = switching.then(finish, finish).then(() => this.#peer && this.#peerChanged(this.#peer));
+    return switching;
   }
 
   async #restart(peer: Peer): Promise<void> {
     try {
-      peer.configure(await this.#handlers.configuration());
+      peer.configure(await this.#handlers.transports.configuration());
       await peer.negotiate((offer) => this.#negotiate(offer), { iceRestart: true, videoSlots: this.#videoSlots });
       if (peer !== this.#peer) return;
       this.#restartedAt = performance.now();
       this.#recoveryDeferred = false;
       this.#handlers.videoReceivers(peer.videoReceivers);
       void this.#send().catch(() => undefined);
+      this.#fallback.expect(peer);
       this.#watch(ICE_RESTART_TIMEOUT, () => void this.#recover({ replace: true }));
     } catch (cause) {
       if (this.#closed || peer !== this.#peer) return;
@@ -502,6 +567,7 @@ export class Media {
 
   #failed(problem: MediaProblem = this.#peer?.everConnected ? "lost" : "blocked"): void {
     if (this.#closed) return;
+    if (this.#peer && problem !== "rejected") this.#handlers.transports.failed(this.#peer);
     this.#setState("failed", problem);
     const delay = RETRIES[Math.min(this.#failures++, RETRIES.length - 1)] as number;
     clearTimeout(this.#timer);
@@ -516,7 +582,12 @@ export class Media {
   }
 
   #setState(state: MediaState, problem: MediaProblem | undefined): void {
-    if (this.#closed || (state === this.#state && problem === this.#problem)) return;
+    const usesWebSocket = this.#peer !== undefined && !this.#webRTC;
+    const lacksWebSocket = problem !== undefined && this.#handlers.transports.unsupported;
+    const webSocketVoice = usesWebSocket ? "active" : lacksWebSocket ? "unsupported" : "unused";
+    const isSame = state === this.#state && problem === this.#problem && webSocketVoice === this.#webSocketVoice;
+    if (this.#closed || isSame) return;
+    this.#webSocketVoice = webSocketVoice;
     this.#state = state;
     this.#problem = problem;
     this.#handlers.state(state, problem);

@@ -26,6 +26,11 @@ export class Monitor {
     this.#schedule();
   }
 
+  /** See `Watchdog.isSilent`. */
+  get isSilent(): boolean {
+    return this.#watchdog.isSilent;
+  }
+
   close(): void {
     this.#closed = true;
     clearTimeout(this.#timer);

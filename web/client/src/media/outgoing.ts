@@ -1,6 +1,6 @@
 import type { Source } from "../core/protocol.js";
 import { Gate } from "../encryption/gate.js";
-import type { Peer } from "./peer.js";
+import type { Connection } from "./connection.js";
 
 const SOURCES: readonly Source[] = ["microphone", "camera", "screen", "screen_audio"];
 
@@ -14,15 +14,15 @@ export class Outgoing {
   heldBack = false;
   gate = Gate.UNENCRYPTED;
   /** Several during a handover, in which the old connection keeps sending. */
-  #peers: Peer[] = [];
+  #peers: Connection[] = [];
 
   /** Includes a connection until it is closed. */
-  add(peer: Peer): void {
+  add(peer: Connection): void {
     this.#peers = [...this.#peers.filter((other) => other !== peer && other.state !== "closed"), peer];
   }
 
   /** Excludes a connection, and resolves once it has stopped sending the microphone. */
-  remove(peer: Peer): Promise<void> {
+  remove(peer: Connection): Promise<void> {
     this.#peers = this.#peers.filter((other) => other !== peer);
     return peer.send("microphone", null);
   }
@@ -33,7 +33,7 @@ export class Outgoing {
     await Promise.all(open.map((peer) => this.#sendTo(peer, sources)));
   }
 
-  async #sendTo(peer: Peer, sources: readonly Source[]): Promise<void> {
+  async #sendTo(peer: Connection, sources: readonly Source[]): Promise<void> {
     const passes = this.gate.passes(peer.cipher);
     // Without transforms, it would play whatever the server sends.
     if (!peer.cipher) peer.setReceiving(passes);

@@ -1,3 +1,4 @@
+import type { AudioReceiver } from "./connection.js";
 import { toDecibels } from "./levels.js";
 import { findEntry, numberOf } from "./stats.js";
 
@@ -17,10 +18,10 @@ const INTERVAL = 200;
  */
 export class PacketLevels {
   #exact = false;
-  readonly #estimates = new WeakMap<RTCRtpReceiver, { requestedAt: number; decibels: number }>();
+  readonly #estimates = new WeakMap<AudioReceiver, { requestedAt: number; decibels: number }>();
 
   /** `now` is in milliseconds. */
-  decibels(receiver: RTCRtpReceiver, audioLevel: number | undefined, now: number): number {
+  decibels(receiver: AudioReceiver, audioLevel: number | undefined, now: number): number {
     const reported = toDecibels(audioLevel ?? 0);
     if (Math.round(reported) <= SILENCE) return reported;
     this.#exact ||= Math.round(reported) % STEP !== 0;
@@ -29,7 +30,7 @@ export class PacketLevels {
   }
 
   /** Returns the last estimate, and requests the next one. */
-  #estimate(receiver: RTCRtpReceiver, now: number): number {
+  #estimate(receiver: AudioReceiver, now: number): number {
     const estimate = this.#estimates.get(receiver) ?? { requestedAt: -Infinity, decibels: -Infinity };
     this.#estimates.set(receiver, estimate);
     if (now - estimate.requestedAt >= INTERVAL) {

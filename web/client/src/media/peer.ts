@@ -1,7 +1,11 @@
 import { preferOpus } from "./codecs.js";
+import type { Connection, Offer, Player } from "./connection.js";
 import type { Drain } from "./drain.js";
 import { separateStreams } from "./lip-sync.js";
+import type { Listening } from "./listening.js";
 import { announceMusic, requestStereo, limitTo } from "./opus.js";
+import { Playback } from "./playback.js";
+import { readCounters, type Counters } from "./quality.js";
 import { preferRed } from "./redundancy.js";
 import type { Slot, Source } from "../core/protocol.js";
 import type { ConnectionCipher } from "../encryption/frames/frame-worker.js";
@@ -11,24 +15,15 @@ import { acceptedReceivers, VideoTransceivers } from "./video-transceivers.js";
 /** Milliseconds for signaling to replace or close a connection that the server has closed on purpose. */
 const CUT_OFF_GRACE = 2_000;
 
-/** The offer params of `join` and `negotiate`. */
-export interface Offer {
-  offer: string;
-  sources: Record<string, Source>;
-}
-
 /**
  * Wraps an RTCPeerConnection with Hubbub's m-line layout: microphone, receive-only audio slots, then optional video.
  * M-lines exist even without a track, so renegotiation is needed only for ICE restarts and to add video.
  */
-export class Peer {
-  /** Whether the microphone is in music mode. Takes effect with the next offer. */
+export class Peer implements Connection {
   music = false;
-  /** Called when `state` changes. */
-  changed: (peer: Peer) => void;
+  changed: (connection: Connection) => void;
   /** Set from leaving a room until the next one plays. It is closed with the connection. */
   drain: Drain | undefined;
-  /** Set if it is end-to-end encrypted. */
   readonly cipher: ConnectionCipher | undefined;
   readonly #connection: RTCPeerConnection;
   readonly #microphone: TrackSender;
@@ -59,7 +54,7 @@ export class Peer {
     configuration: RTCConfiguration,
     slots: number,
     videoSlots: number | undefined,
-    changed: (peer: Peer) => void,
+    changed: (connection: Connection) => void,
     cipher?: ConnectionCipher,
   ) {
     this.changed = changed;
@@ -95,6 +90,13 @@ export class Peer {
     return this.#cutOff;
   }
 
+  /** Whether ICE has found a path, on which DTLS may still be under way. */
+  get hasPath(): boolean {
+    return (
+      this.state === "connected" || (this.state === "connecting" && this.#connection.iceConnectionState === "connected")
+    );
+  }
+
   get everConnected(): boolean {
     return this.#everConnected;
   }
@@ -110,7 +112,6 @@ export class Peer {
     return settled && this.state === "connected" && !this.cipher && !this.#video && !this.music;
   }
 
-  /** The audio slots that the server accepted, by mid. Empty before `accept`. */
   get receivers(): ReadonlyMap<string, RTCRtpReceiver> {
     return acceptedReceivers(this.#slots);
   }
@@ -176,7 +177,6 @@ export class Peer {
     this.#firstAnswered();
   }
 
-  /** Passes changed slot assignments to the cipher, which drops the frames of anyone but a slot's occupant. */
   setOccupants(slots: readonly Pick<Slot, "mid" | "participant" | "source">[]): void {
     if (!this.cipher) return;
     const byMid = new Map(slots.map((slot) => [slot.mid, slot]));
@@ -227,7 +227,6 @@ export class Peer {
     for (const { track } of [...this.receivers.values(), ...this.videoReceivers.values()]) track.enabled = receiving;
   }
 
-  /** Resolves once connected, failed or closed, or after `timeout` milliseconds. */
   settled(timeout: number): Promise<void> {
     return new Promise((resolve) => {
       const done = () => {
@@ -242,6 +241,14 @@ export class Peer {
       this.#connection.addEventListener("connectionstatechange", check);
       check();
     });
+  }
+
+  play(listening: Listening, blockedChanged: () => void): Player {
+    return new Playback(this.receivers, listening, blockedChanged);
+  }
+
+  async counters(before: Counters | undefined): Promise<Counters> {
+    return readCounters(await this.stats(), before);
   }
 
   stats(): Promise<RTCStatsReport> {

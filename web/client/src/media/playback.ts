@@ -1,23 +1,11 @@
 import { Amplifier } from "./amplifier.js";
+import type { Player } from "./connection.js";
+import { GESTURES, levelOf, routeTo, type Listening } from "./listening.js";
 import { isIOS } from "./platform.js";
 import { isVolumeLocked, keepInDocument, prepareElements, takeElement } from "./audio-element.js";
 
-/** Playback settings, which outlive a connection. */
-export interface Listening {
-  deafened: boolean;
-  /** Output device id, or empty for the system default. */
-  speaker: string;
-  /** Whether audio is ducked. */
-  lowered?: boolean;
-}
-
-/** Gain while ducked. */
-const LOWERED = 0.35;
-
-const GESTURES = ["click", "keydown"];
-
 /** Plays a connection's slots, one `<audio>` element each. Web Audio is used only for what an element cannot do. */
-export class Playback {
+export class Playback implements Player {
   readonly #elements = new Map<string, HTMLAudioElement>();
   readonly #removals: (() => void)[] = [];
   readonly #listening: Listening;
@@ -51,22 +39,17 @@ export class Playback {
     for (const type of GESTURES) document.addEventListener(type, this.#onGesture, { capture: true });
   }
 
-  /**
-   * Whether the autoplay policy blocks playback or the browser paused it. WebKit pauses all elements for a phone call
-   * and may not resume them (`PlatformMediaSession::endInterruption`).
-   */
+  /** WebKit pauses all elements for a phone call, and may not resume them (`PlatformMediaSession::endInterruption`). */
   get blocked(): boolean {
     return this.#audible && [...this.#elements.values()].some(({ paused }) => paused);
   }
 
-  /** Starts playback. It is silent until then, to avoid duplicate audio during a handover. */
   start(): void {
     this.#audible = true;
     this.apply();
     this.resume();
   }
 
-  /** Sets a slot's volume, from 0 to 2, and its stereo position, from -1 to 1. */
   setVolume(mid: string, volume: number, pan = 0): void {
     if ((this.#volumes.get(mid) ?? 1) === volume && (this.#pans.get(mid) ?? 0) === pan) return;
     this.#pans.set(mid, pan);
@@ -74,11 +57,10 @@ export class Playback {
     this.apply();
   }
 
-  /** Applies `listening`, except for the output device. */
   apply(): void {
     for (const [mid, element] of this.#elements) {
-      const volume = (this.#volumes.get(mid) ?? 1) * (this.#listening.lowered ? LOWERED : 1);
-      const silent = !this.#audible || this.#listening.deafened || volume === 0;
+      const volume = levelOf(this.#listening, this.#volumes.get(mid) ?? 1);
+      const silent = !this.#audible || volume === 0;
       element.volume = Math.min(1, volume);
       const amplified = this.#amplify(mid, silent ? 0 : volume);
       // iOS ignores volume, but not muted.
@@ -86,7 +68,6 @@ export class Playback {
     }
   }
 
-  /** Rejects if the device is not permitted or no longer exists. What needs a gesture is applied in the next one. */
   async applySpeaker(): Promise<void> {
     prepareElements(this.#listening.speaker);
     if (isIOS()) this.apply();
@@ -94,7 +75,7 @@ export class Playback {
     await Promise.all([...this.#elements.values(), ...(output ? [output] : [])].map((element) => this.#route(element)));
   }
 
-  /** Moves the audio to a new output stream. The elements' own is shared, and stays open for as long as any plays. */
+  /** The elements' own output stream is shared, and stays open for as long as any plays. */
   reopen(): void {
     this.#amplifier?.close();
     this.#amplifier = undefined;
@@ -102,7 +83,6 @@ export class Playback {
     this.apply();
   }
 
-  /** Resumes paused elements. Call it in a user gesture when `blocked`. */
   resume(): void {
     this.#amplifier?.resume();
     for (const element of this.#elements.values()) {
@@ -144,11 +124,7 @@ export class Playback {
     return this.#amplifier.running;
   }
 
-  async #route(output: { sinkId?: string; setSinkId?: (id: string) => Promise<void> }): Promise<void> {
-    if (output.sinkId === this.#listening.speaker) return;
-    await output.setSinkId?.(this.#listening.speaker).catch((error: Error) => {
-      // WebKit's "A user gesture is required". The name is that of a device which is not permitted.
-      if (error.name !== "NotAllowedError" || !error.message.includes("gesture")) throw error;
-    });
+  #route(output: Parameters<typeof routeTo>[0]): Promise<void> {
+    return routeTo(output, this.#listening.speaker);
   }
 }

@@ -59,6 +59,14 @@ export type MediaState = "none" | "connecting" | "connected" | "disconnected" | 
  */
 export type MediaProblem = "blocked" | "lost" | "rejected" | "unsupported";
 
+/**
+ * Voice over a WebSocket, for when WebRTC does not connect:
+ * - `unused`: it is not needed, or the server does not offer it
+ * - `active`: voice travels this way. No video is sent or received, and a camera or screen that is on waits for WebRTC
+ * - `unsupported`: it is needed, but this browser has no Opus in WebCodecs
+ */
+export type WebSocketVoice = "unused" | "active" | "unsupported";
+
 export type QualityScore = "good" | "fair" | "poor" | "lost";
 
 /**
@@ -101,7 +109,7 @@ export interface ConnectionQuality {
  * - `receiving`: the track of `videoOf` shows it
  * - `loading`: it is on its way. Hide the track, which may still show another video or an outdated frame.
  * - `not_watched`: it is not in the list given to `watch`
- * - `no_slot`: other videos occupy all slots
+ * - `no_slot`: other videos occupy all slots, or voice uses a WebSocket, which has none
  * - `bandwidth`: the server paused it, because our connection is too slow
  * - `codec`: this browser cannot decode it
  */
@@ -155,6 +163,7 @@ export type RoomEvents = {
   /** A participant started or stopped a voice whisper. Only in rooms configured to show this. */
   whispering: (participantId: string, whispering: boolean) => void;
   slots: (slots: readonly Slot[]) => void;
+  /** `Room.mediaState`, `mediaProblem` or `webSocketVoice` has changed. */
   media: (state: MediaState, problem: MediaProblem | undefined) => void;
   speaking: (participantId: string, speaking: boolean) => void;
   playbackBlocked: (blocked: boolean) => void;

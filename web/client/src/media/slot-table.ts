@@ -30,6 +30,13 @@ export class SlotTable {
     this.#slots = [...slots.values()];
   }
 
+  /** Forgets the slots that a new connection does not have. */
+  retain(slots: readonly Slot[]): void {
+    const mids = new Set(slots.map(({ mid }) => mid));
+    this.#slots = this.#slots.filter(({ mid }) => mids.has(mid));
+    for (const mid of this.#occupants.keys()) if (!mids.has(mid)) this.#occupants.delete(mid);
+  }
+
   /** Records an occupant from RTP, and returns whether it is new. */
   setOccupant(mid: string, participant: string): boolean {
     if (this.#occupants.get(mid) === participant) return false;

@@ -1,3 +1,4 @@
+import type { AudioReceiver } from "./connection.js";
 import { LevelFollower, SpeakingDetector, toLoudness } from "./levels.js";
 import { PacketLevels } from "./packet-levels.js";
 
@@ -52,7 +53,7 @@ export class Speakers {
   readonly #occupants = new Map<string, number>();
   /** The timestamp of the last packet read in each slot. */
   readonly #latest = new Map<string, number>();
-  #receivers: ReadonlyMap<string, RTCRtpReceiver> = new Map();
+  #receivers: ReadonlyMap<string, AudioReceiver> = new Map();
   #readAt = -Infinity;
   /** When each vacant slot was last read. */
   readonly #vacant = new Map<string, number>();
@@ -63,7 +64,7 @@ export class Speakers {
   }
 
   /** Switches to another connection's receivers. */
-  attach(receivers: ReadonlyMap<string, RTCRtpReceiver>): void {
+  attach(receivers: ReadonlyMap<string, AudioReceiver>): void {
     this.#receivers = receivers;
     this.#occupants.clear();
     this.#latest.clear();
@@ -111,7 +112,7 @@ export class Speakers {
   }
 
   /** All speakers of a packet share its level, which is the loudest one's. */
-  #readMix(mid: string, receiver: RTCRtpReceiver, now: number): void {
+  #readMix(mid: string, receiver: AudioReceiver, now: number): void {
     const read = this.#latest.get(mid) ?? -Infinity;
     let latest = read;
     for (const { source, timestamp, audioLevel } of receiver.getContributingSources()) {
@@ -126,7 +127,7 @@ export class Speakers {
   }
 
   /** A vacant slot is still read at times, since its packets may arrive while signaling is down. */
-  #readUnlessVacant(mid: string, receiver: RTCRtpReceiver, now: number): void {
+  #readUnlessVacant(mid: string, receiver: AudioReceiver, now: number): void {
     const unassigned = this.#handlers.assigned(mid) === undefined;
     if (unassigned && now - (this.#vacant.get(mid) ?? -Infinity) < VACANT_INTERVAL) return;
     const before = this.#latest.get(mid);
@@ -135,7 +136,7 @@ export class Speakers {
     else this.#vacant.delete(mid);
   }
 
-  #readSlot(mid: string, receiver: RTCRtpReceiver, now: number): void {
+  #readSlot(mid: string, receiver: AudioReceiver, now: number): void {
     // Entries persist for 10 s (webrtc-pc, section 5.3), so use only the newest.
     let newest: RTCRtpContributingSource | undefined;
     for (const entry of receiver.getContributingSources()) {
@@ -156,7 +157,7 @@ export class Speakers {
    * libwebrtc of about Chrome 114 drops the CSRC list when it splits a RED packet
    * (`red_payload_splitter.cc`), but keeps the level. Such audio counts for the slot's occupant.
    */
-  #readWithoutCsrc(mid: string, receiver: RTCRtpReceiver, now: number): void {
+  #readWithoutCsrc(mid: string, receiver: AudioReceiver, now: number): void {
     const [packet] = receiver.getSynchronizationSources();
     if (!packet || packet.timestamp <= (this.#latest.get(mid) ?? -Infinity) + SAME_PACKET) return;
     this.#latest.set(mid, packet.timestamp);
@@ -166,7 +167,7 @@ export class Speakers {
   }
 
   /** A contributing source without a level has that of the receiver's last packet. */
-  #decibels(receiver: RTCRtpReceiver, audioLevel: number | undefined, now: number): number {
+  #decibels(receiver: AudioReceiver, audioLevel: number | undefined, now: number): number {
     return this.#levels.decibels(receiver, audioLevel ?? receiver.getSynchronizationSources()[0]?.audioLevel, now);
   }
 

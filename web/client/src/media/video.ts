@@ -114,6 +114,7 @@ export class Video {
     const track = this.of(participant, source);
     if (!track && !this.#handlers.participant(participant)?.[source]) return "off";
     if (!this.#watched.includes(participant, source)) return "not_watched";
+    if (!this.#carriesVideo) return "no_slot";
     if (slot?.paused) return slot.paused;
     if (track) return this.#handover.isPending(track) ? "loading" : "receiving";
     return !slot && this.#remote.full ? "no_slot" : "loading";
@@ -195,6 +196,11 @@ export class Video {
     if (restarted.length > 0) this.#handlers.emit("videoStatus");
   }
 
+  /** The others would wait for video that a WebSocket does not carry, so it is announced only with WebRTC. */
+  transportChanged(): void {
+    if (this.camera ?? this.screen) this.#publish().catch(() => undefined); // the room was left
+  }
+
   rosterChanged(): void {
     this.#remote.rosterChanged();
   }
@@ -249,6 +255,10 @@ export class Video {
     await this.#publish();
   }
 
+  get #carriesVideo(): boolean {
+    return this.#media.webSocketVoice !== "active";
+  }
+
   #track(source: VideoSource): MediaStreamTrack | null {
     return source === "camera" ? this.camera : this.#screen.video;
   }
@@ -261,7 +271,10 @@ export class Video {
 
   async #update(): Promise<void> {
     for (;;) {
-      const now = { ...this.#local };
+      const now = {
+        camera: this.#local.camera && this.#carriesVideo,
+        screen: this.#local.screen && (this.#carriesVideo || this.#screen.audio !== null),
+      };
       const change: Partial<VideoState> = {};
       if (now.camera !== this.#published.camera) change.camera = now.camera;
       if (now.screen !== this.#published.screen) change.screen = now.screen;

@@ -83,6 +83,11 @@ export class Watchdog {
     return this.#suspicion !== undefined && !this.#suspicion.reported && this.#silence < ALERT_FOR;
   }
 
+  /** Whether nothing has arrived since `dead` was called. */
+  get isSilent(): boolean {
+    return this.#suspicion?.reported === true;
+  }
+
   update(now: number, counters: PathCounters): void {
     const heard = this.#heard;
     const step = Math.min(now - this.#sampledAt, MAX_STEP);

@@ -1,9 +1,11 @@
 import type { Source } from "../../core/protocol.js";
 import type {
   FrameKeys,
+  FramePort,
   KeySink,
   KeysMessage,
   Occupant,
+  PortMessage,
   SlotMessage,
   TransformOptions,
   WorkerMessage,
@@ -22,12 +24,12 @@ const NOT_STARTED =
   "Hubbub's encryption worker did not start. Check the network and the worker-src of the Content Security Policy. " +
   "If your bundler emits no worker file, allow blob: there, or build @hubbub/client/worker and set encryptionWorker.";
 
-/** Installs the transforms of one RTCPeerConnection. Call it when a transceiver is created, before any frame flows. */
+/** Installs the transforms of one connection. Call it when a sender or receiver is created, before any frame flows. */
 export interface ConnectionCipher {
-  encrypt(sender: RTCRtpSender, source: Source): void;
-  decrypt(receiver: RTCRtpReceiver, kind: "audio" | "video"): void;
+  encrypt(sender: RTCRtpSender | FramePort, source: Source): void;
+  decrypt(receiver: RTCRtpReceiver | FramePort, kind: "audio" | "video"): void;
   /** Says whose frames a receiver from `decrypt` may pass. Undefined: its slot is free. */
-  setOccupant(receiver: RTCRtpReceiver, occupant: Occupant | undefined): void;
+  setOccupant(receiver: RTCRtpReceiver | FramePort, occupant: Occupant | undefined): void;
   /** Whether a sender may switch to RED. False until it has sent some audio. */
   encryptsRed(): boolean;
   /** Whether its worker never started. It may then lack transforms, so it must get no track, and be replaced. */
@@ -94,11 +96,13 @@ export class FrameWorker {
   #connection(context: number): ConnectionCipher {
     const connection = ++this.#lastId;
     let worker = this.#worker;
-    const slots = new WeakMap<RTCRtpReceiver, number>();
+    const slots = new WeakMap<RTCRtpReceiver | FramePort, number>();
     const isStale = () => worker === undefined || worker !== this.#worker;
-    const install = (target: RTCRtpSender | RTCRtpReceiver, options: TransformOptions) => {
+    const install = (target: RTCRtpSender | RTCRtpReceiver | FramePort, options: TransformOptions) => {
       try {
-        if (worker && !isStale()) target.transform = new RTCRtpScriptTransform(worker, options);
+        if (!worker || isStale()) return;
+        if ("port" in target) worker.postMessage({ port: target.port, options } satisfies PortMessage, [target.port]);
+        else target.transform = new RTCRtpScriptTransform(worker, options);
       } catch (error) {
         if (this.#state === "ready") throw error;
         worker = undefined; // Firefox throws for a worker that has ended
@@ -110,7 +114,7 @@ export class FrameWorker {
         const slot = ++this.#lastId;
         slots.set(receiver, slot);
         install(receiver, { context, receive, connection, slot });
-        if (isStale()) receiver.track.enabled = false;
+        if (isStale() && "track" in receiver) receiver.track.enabled = false;
       },
       setOccupant: (receiver, occupant) => {
         const slot = slots.get(receiver);

@@ -50,6 +50,21 @@ export interface SlotMessage {
   readonly occupant?: Occupant;
 }
 
+/** Stands in for an RTCRtpSender or RTCRtpReceiver where there is no WebRTC. It exchanges `PortFrame`s with the worker. */
+export interface FramePort {
+  readonly port: MessagePort;
+}
+
+/** An Opus packet, which is all of its buffer. It returns transformed, with any other properties unchanged. */
+export interface PortFrame {
+  readonly payload: Bytes;
+  readonly csrcs: readonly number[];
+}
+
+export interface PortMessage extends FramePort {
+  readonly options: TransformOptions;
+}
+
 /** `payloadTypes`: outgoing frames have a payload type, without which RED cannot be told from Opus. */
 export type WorkerMessage = "ready" | "payloadTypes";
 
