@@ -50,6 +50,7 @@ test.each<[keyof SearchResult["counts"], ActionName[], ActionName[]]>([
   ],
   ["listeners", ["changeRole"], ["call", "answer", "hangUp", "mute", "camera", "share"]],
   ["endedWhileAnswered", ["hangUpWhileAnswered"], ["call", "answer", "hangUp", "leave"]],
+  ["heardOverWebSocket", ["firewall", "mute"], ["whisper", "endWhisper", "pushToTalk", "call", "answer", "camera"]],
 ])("also with %s", async (count, kept, others) => {
   const actions = [...kept, ...others, ...DISTURBANCES];
   await expectNoViolation({ runs: 4, share: 0.15, actions, kept }, ({ counts }) => counts[count] >= 5);

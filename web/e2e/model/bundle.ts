@@ -12,8 +12,16 @@ export interface Mutation {
   readonly by: string;
 }
 
+/** Gives voice over a WebSocket a fake context, and shortens the waits for a change of transport. */
+const ADAPTATIONS: readonly Mutation[] = [
+  { file: "socket/graph.ts", text: "new AudioContext(", by: "new VoiceContext(" },
+  { file: "media/transports.ts", text: "FALLBACK_DELAY = 3_000", by: "FALLBACK_DELAY = 20" },
+  { file: "media/media.ts", text: "DISCONNECTED_GRACE = 500", by: "DISCONNECTED_GRACE = 5" },
+];
+
 /** Compiles the app's state, the element's, the hooks and the library for a browser, as one script that defines `openPage`. */
-export async function bundlePages(mutations: readonly Mutation[] = []): Promise<Script> {
+export async function bundlePages(takenOut: readonly Mutation[] = []): Promise<Script> {
+  const mutations = [...ADAPTATIONS, ...takenOut];
   const pending = new Set(mutations);
   const mutate: Plugin = {
     name: "mutate",

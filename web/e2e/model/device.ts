@@ -35,6 +35,8 @@ export class Device {
   /** The user has allowed the microphone, so there is no further prompt. */
   allowsMicrophone = false;
   online = true;
+  /** A firewall lets only HTTPS through. */
+  blocksWebRTC = false;
   asleep = false;
   /** Milliseconds by which its clock is ahead, after sleep. */
   clockOffset = 0;

@@ -1,8 +1,9 @@
 import { setMaxListeners } from "node:events";
 import { createContext, runInContext, type Script } from "node:vm";
 import { FakeAudio, FakeMediaStream, FakeReceiver, FakeSender } from "../../client/test/fakes/browser.ts";
+import { fakeWebAudio } from "../../client/test/fakes/websocket-voice.ts";
 import type { Channel, Device, ModelStorage } from "./device.ts";
-import { DeviceTrack, ModelConnection } from "./media.ts";
+import { DeviceTrack, ModelConnection, ModelMediaSocket, type Attachment } from "./media.ts";
 import type { OpenPage, Page, PageKind, Source } from "./page.ts";
 import { ModelSocket } from "./socket.ts";
 
@@ -22,6 +23,7 @@ export class ModelDocument {
   readonly page: Page;
   readonly tracks: DeviceTrack[] = [];
   readonly connections: ModelConnection[] = [];
+  readonly mediaSockets: ModelMediaSocket[] = [];
   readonly sockets: ModelSocket[] = [];
   /** The server will not resume the page's next session. */
   expired = false;
@@ -29,6 +31,7 @@ export class ModelDocument {
   readonly #window = new EventTarget();
   readonly #timers = new Set<NodeJS.Timeout>();
   readonly #lastOffer = { sdp: "" };
+  readonly #tickets = new Map<string, Attachment>();
   readonly #channels = new Set<Channel>();
   /** The events that wait for the device to wake. */
   readonly #missed = new Set<() => void>();
@@ -116,6 +119,13 @@ export class ModelDocument {
     };
   }
 
+  #attached(offer: string, answer: string | undefined, to: Attachment): void {
+    const connection = this.connections.find(({ id }) => offer.includes(id));
+    if (connection) connection.attachment = to;
+    const ticket = /a=websocket-ticket:(\S+)/.exec(answer ?? "")?.[1];
+    if (ticket) this.#tickets.set(ticket, to);
+  }
+
   #globals({ device, location, storage, received }: DocumentOptions): object {
     const deliver = (event: () => void) => this.#deliver(event);
     const clear = (timer: NodeJS.Timeout) => this.#timers.delete(timer) && clearTimeout(timer);
@@ -126,13 +136,35 @@ export class ModelDocument {
         return all[all.push(create(...args)) - 1];
       };
     const window = this.#window;
+    const { globals: webAudio, speak } = fakeWebAudio();
+    const openMedia = constructor(() => {
+      const socket = new ModelMediaSocket(deliver, speak, this.#tickets);
+      this.#timer(setInterval)(() => socket.tick(), 1_000);
+      return socket;
+    }, this.mediaSockets);
+    const openSignaling = constructor(
+      (url: string, protocol: string) =>
+        new ModelSocket(url, protocol, {
+          deliver,
+          received,
+          isOnline: () => device.online,
+          hasExpired: () => this.expired && !(this.expired = false),
+          lastOffer: this.#lastOffer,
+          attached: (offer, answer, to) => this.#attached(offer, answer, to),
+        }),
+      this.sockets,
+    );
+    const openSocket = (url: string, protocol: string) =>
+      (protocol === "hubbub.media.v1" ? openMedia() : openSignaling(url, protocol))!;
     return {
       ...{ AbortController, AbortSignal, Event, EventTarget, CustomEvent, URL, URLSearchParams, Headers, Blob },
       ...{ TextEncoder, TextDecoder, atob, btoa, crypto, performance, queueMicrotask, structuredClone, console },
       ...{ location, sessionStorage: storage, localStorage: device.storage, isSecureContext: true },
       ...{ MediaStream: FakeMediaStream, RTCRtpReceiver: FakeReceiver, RTCRtpSender: FakeSender },
       HTMLMediaElement: FakeAudio,
-      AudioContext: undefined,
+      ...webAudio,
+      // Only voice over a WebSocket gets one: see `bundlePages`.
+      ...{ AudioContext: undefined, VoiceContext: webAudio.AudioContext },
       HTMLIFrameElement: class {},
       IntersectionObserver: constructor(() => ({ observe: () => {}, disconnect: () => {} })),
       history: { pushState: navigate, replaceState: navigate },
@@ -167,22 +199,8 @@ export class ModelDocument {
           device.online ? fetch(new URL(url, location), init) : Promise.reject(new TypeError("offline")),
           (response: Response) => response,
         ),
-      RTCPeerConnection: constructor(() => new ModelConnection(deliver), this.connections),
-      WebSocket: constructor(
-        (url: string, protocol: string) =>
-          new ModelSocket(url, protocol, {
-            deliver,
-            received,
-            isOnline: () => device.online,
-            hasExpired: () => this.expired && !(this.expired = false),
-            lastOffer: this.#lastOffer,
-            attached: (offer, to) => {
-              const connection = this.connections.find(({ id }) => offer.includes(id));
-              if (connection) connection.attachment = to;
-            },
-          }),
-        this.sockets,
-      ),
+      RTCPeerConnection: constructor(() => new ModelConnection(deliver, () => device.blocksWebRTC), this.connections),
+      WebSocket: Object.assign(constructor(openSocket), { CONNECTING: 0, OPEN: 1 }),
       BroadcastChannel: constructor((name: string) => {
         const channel = Object.assign(new EventTarget(), {
           name,

@@ -1,4 +1,4 @@
-import type { ModelConnection } from "./media.ts";
+import { ModelMediaSocket, type ModelMedia } from "./media.ts";
 import type { Screen, Source } from "./page.ts";
 import type { Tab, World } from "./world.ts";
 
@@ -12,13 +12,14 @@ interface Observed {
   /** The participants that the server has for the tab's sessions. */
   readonly seats: readonly string[];
   /** The connections that the server forwards from and to, with their room or voice whisper. */
-  readonly live: readonly { readonly connection: ModelConnection; readonly place: string }[];
+  readonly live: readonly { readonly connection: ModelMedia; readonly place: string }[];
 }
 
 async function observe(tab: Tab): Promise<Observed> {
-  const { sockets, connections } = tab.document;
+  const { sockets, connections, mediaSockets } = tab.document;
   const seats = (await Promise.all(sockets.map((socket) => socket.participant()))).filter((id) => id !== undefined);
-  const live = connections.flatMap((connection) => {
+  const usable = [...(tab.device.blocksWebRTC ? [] : connections), ...mediaSockets];
+  const live = usable.flatMap((connection) => {
     const { attachment, isOpen } = connection;
     if (!attachment || !isOpen) return [];
     if ("whisper" in attachment) return [{ connection, place: `whisper ${attachment.whisper}` }];
@@ -47,10 +48,15 @@ function shown(screen: Screen, source: Source): readonly string[] {
 
 function* ofTab(own: Observed, all: readonly Observed[]): Generator<string> {
   const { tab, screen, seats } = own;
-  const { tracks, connections, sockets } = tab.document;
+  const { tracks, connections, mediaSockets, sockets } = tab.document;
+  const lacksVideo = all.some(({ live }) => live.some(({ connection }) => connection instanceof ModelMediaSocket));
   for (const source of SOURCES) {
     const [actual, named] = [list(receivers(own, source, all)), list(shown(screen, source))];
-    if (actual !== named) yield `shows ${named} as the audience of its ${source}, which reaches ${actual}`;
+    const mayBeFewer = lacksVideo && source !== "microphone";
+    const isAsShown = mayBeFewer
+      ? receivers(own, source, all).every((user) => shown(screen, source).includes(user))
+      : actual === named;
+    if (!isAsShown) yield `shows ${named} as the audience of its ${source}, which reaches ${actual}`;
     const reported = screen.audience[source];
     if (receivers(own, source, all).some((user) => !reported.includes(user)))
       yield `has the audience ${list(reported)} in the library for its ${source}, which reaches ${actual}`;
@@ -58,10 +64,12 @@ function* ofTab(own: Observed, all: readonly Observed[]): Generator<string> {
     if (!isOn && !screen.ringing && tracks.some((track) => track.source === source && track.readyState === "live"))
       yield `captures its ${source}, which its screen does not show${screen.closed ? ", after close()" : ""}`;
   }
-  if (screen.muted && !screen.whisperTo && connections.some((one) => one.isOpen && one.sends("microphone")))
+  const media = [...connections, ...mediaSockets];
+  if (screen.muted && !screen.whisperTo && media.some((one) => one.isOpen && one.sends("microphone")))
     yield "is muted, and sends its microphone";
   if (seats.length !== (screen.room ? 1 : 0)) yield `shows the room ${screen.room}, and has ${seats.length} seats`;
-  if (screen.closed && sockets.some(({ readyState }) => readyState < 2)) yield "is connected after close()";
+  if (screen.closed && [...sockets, ...mediaSockets].some(({ readyState }) => readyState < 2))
+    yield "is connected after close()";
   if (screen.room?.startsWith("call:") && !tab.tookCall) yield "is in a call that it has neither placed nor answered";
   if (tab.overslept && (!screen.muted || screen.camera || screen.screen)) yield "sends again after a long sleep";
 }

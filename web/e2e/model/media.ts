@@ -1,5 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { FakePeerConnection, FakeTrack, type FakeTransceiver } from "../../client/test/fakes/browser.ts";
+import { FakeMediaSocket } from "../../client/test/fakes/websocket-voice.ts";
 import type { Source } from "./page.ts";
 
 /** A track of a capture device. It and its clones register in `all`. */
@@ -23,13 +24,52 @@ export class DeviceTrack extends FakeTrack {
 /** What the server has attached a connection to. */
 export type Attachment = { readonly room: string; readonly participant: string } | { readonly whisper: string };
 
-/** A connection whose offers the real server accepts. It sends no packets, and connects once it has an answer. */
-export class ModelConnection extends FakePeerConnection {
+/** A media connection over either transport. */
+export interface ModelMedia {
+  readonly attachment: Attachment | undefined;
+  readonly isOpen: boolean;
+  sends(source: Source): boolean;
+}
+
+/** A media WebSocket, which the real server has issued a ticket for. It sends what the page's worklet captures. */
+export class ModelMediaSocket extends FakeMediaSocket implements ModelMedia {
+  constructor(
+    later: (work: () => void) => void,
+    private readonly speak: () => void,
+    private readonly tickets: ReadonlyMap<string, Attachment>,
+  ) {
+    super(later);
+  }
+
+  get attachment(): Attachment | undefined {
+    return this.tickets.get(this.ticket ?? "");
+  }
+
+  get isOpen(): boolean {
+    return this.readyState === 1;
+  }
+
+  sends(source: Source): boolean {
+    const before = this.packets[1];
+    this.tick();
+    this.speak();
+    return source === "microphone" && this.packets[1] !== before;
+  }
+}
+
+/**
+ * A connection whose offers the real server accepts. It sends no packets, and connects once it has an answer, unless a
+ * firewall is in the way.
+ */
+export class ModelConnection extends FakePeerConnection implements ModelMedia {
   /** Identifies it in an offer. */
   readonly id = randomBytes(6).toString("hex");
   attachment: Attachment | undefined;
 
-  constructor(private readonly later: (work: () => void) => void) {
+  constructor(
+    private readonly later: (work: () => void) => void,
+    private readonly isBlocked: () => boolean,
+  ) {
     super();
     FakePeerConnection.made = [];
   }
@@ -58,7 +98,15 @@ export class ModelConnection extends FakePeerConnection {
   override async setRemoteDescription(): Promise<void> {
     if (!this.isOpen) throw Object.assign(new Error("the connection is closed"), { name: "InvalidStateError" });
     await super.setRemoteDescription();
-    this.later(() => this.connectionState === "new" && this.become("connected"));
+    this.followFirewall();
+  }
+
+  followFirewall(): void {
+    this.later(() => {
+      const wanted = this.isBlocked() ? "disconnected" : "connected";
+      const isWaiting = this.connectionState === "new" && (this.isBlocked() || this.answers === 0);
+      if (this.isOpen && !isWaiting && this.connectionState !== wanted) this.become(wanted);
+    });
   }
 
   #section({ kind, direction, sender }: FakeTransceiver, mid: number): string[] {

@@ -24,6 +24,7 @@ const NO_COUNTS = {
   messages: 0,
   listeners: 0,
   endedWhileAnswered: 0,
+  heardOverWebSocket: 0,
 };
 
 export interface SearchOptions {
@@ -65,6 +66,7 @@ export async function search(server: Server, script: Script, options: SearchOpti
       if (violations.length > 0 && performance.now() < deadline) continue;
       counts.checks++;
       counts.heard += heard.length;
+      counts.heardOverWebSocket += heard.filter(({ device }) => device.blocksWebRTC).length;
       for (const tab of heard) heardKinds.add(tab.options.kind);
       counts.listeners += world.tabs.filter(({ page }) => page.screen().isListener).length;
       counts.calls += world.tabs.filter(({ page }) => page.screen().room?.startsWith("call:")).length;

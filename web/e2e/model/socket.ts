@@ -5,7 +5,7 @@ interface Frame {
   id?: number;
   method?: string;
   params?: { offer?: string; resume?: string; aside?: string; room?: string; ahead?: true };
-  result?: { participant?: { id: string }; keptMedia?: true; aside?: { id: string } };
+  result?: { participant?: { id: string }; keptMedia?: true; answer?: string; aside?: { id: string } };
 }
 
 export interface SocketHost {
@@ -17,7 +17,7 @@ export interface SocketHost {
   /** The page's last accepted offer for a room, which identifies the connection of `keptMedia`. */
   lastOffer: { sdp: string };
   /** The server has accepted an offer. */
-  attached: (offer: string, to: Attachment) => void;
+  attached: (offer: string, answer: string | undefined, to: Attachment) => void;
   /** A frame arrived while the session was in `room`. */
   received: (text: string, room: string | undefined) => void;
 }
@@ -91,12 +91,12 @@ export class ModelSocket {
     if (result && offer && (ahead || method === "join")) this.#host.lastOffer.sdp = offer;
     if (result?.participant && room !== undefined) {
       this.#room = room;
-      this.#host.attached(result.keptMedia ? this.#host.lastOffer.sdp : offer, {
+      this.#host.attached(result.keptMedia ? this.#host.lastOffer.sdp : offer, result.answer, {
         room,
         participant: result.participant.id,
       });
     } else if (result && (method === "aside" || method === "join_aside")) {
-      this.#host.attached(offer, { whisper: aside ?? result.aside?.id ?? "" });
+      this.#host.attached(offer, result.answer, { whisper: aside ?? result.aside?.id ?? "" });
     }
     this.#host.received(text, this.#room);
     this.#host.deliver(() => this.onmessage?.({ data: text }));

@@ -190,6 +190,15 @@ const ACTIONS = {
       return device.online ? "briefly" : "and stays offline";
     },
   },
+  firewall: {
+    weight: 4,
+    passive: true,
+    run: ({ device }, _, world) => {
+      device.blocksWebRTC = !device.blocksWebRTC;
+      for (const { document } of world.tabsOn(device)) for (const one of document.connections) one.followFirewall();
+      return device.blocksWebRTC ? "closes" : "opens";
+    },
+  },
   sleep: {
     weight: 2,
     passive: true,

@@ -79,9 +79,10 @@ function install(options: InstrumentOptions, detect: typeof detectTones): void {
   let shared: AudioContext | undefined;
   const context = (): AudioContext => (shared ??= new AudioContext({ sampleRate: 48_000 }));
 
-  // The amplifier plays without an element in Chromium. The probes listen to elements, so it gets one.
+  // The amplifier and voice over a WebSocket play without an element in Chromium. The probes listen to elements, so
+  // they get one.
   const connect = AudioNode.prototype.connect as (this: AudioNode, to: AudioNode) => AudioNode;
-  DynamicsCompressorNode.prototype.connect = function (this: AudioNode, to: AudioNode): AudioNode {
+  const connectToElement = function (this: AudioNode, to: AudioNode): AudioNode {
     if (to instanceof AudioDestinationNode && this.context instanceof AudioContext) {
       const mirror = new MediaStreamAudioDestinationNode(this.context);
       const element = document.body.appendChild(new Audio());
@@ -92,6 +93,8 @@ function install(options: InstrumentOptions, detect: typeof detectTones): void {
     }
     return connect.call(this, to);
   } as typeof AudioNode.prototype.connect;
+  DynamicsCompressorNode.prototype.connect = connectToElement;
+  if (isSecureContext) AudioWorkletNode.prototype.connect = connectToElement;
 
   // Fake microphone.
   const devices = navigator.mediaDevices as MediaDevices | undefined; // undefined on an insecure origin

@@ -69,7 +69,7 @@
               {#if person.quality === "none"}
                 <td colspan="4">{t.noMedia}</td>
               {:else}
-                <td>{person.transport?.toUpperCase() ?? "–"}</td>
+                <td>{person.transport === "websocket" ? "WebSocket" : (person.transport?.toUpperCase() ?? "–")}</td>
                 <td class:bad={causes.includes("delay")}>
                   {person.roundTrip ? `${Math.max(1, Math.round(person.roundTrip))} ms` : "–"}
                 </td>

@@ -3,6 +3,7 @@
   import { fileSize } from "../text/files";
   import FormError from "../ui/FormError.svelte";
   import Chart from "./Chart.svelte";
+  import { describeFallback } from "./fallback";
   import { bitrate, percent } from "./format";
   import { healthText } from "./health-text";
   import { Poll } from "./poll.svelte";
@@ -45,6 +46,8 @@
     <FormError text={unreachable.includes("s3") ? health.overview.s3Down : ""} />
     <FormError text={split ? health.overview.split : ""} />
   </div>
+  {@const fallback = describeFallback(nodes, health.overview)}
+  {#if fallback}<p data-testid="admin-fallback">{fallback}</p>{/if}
   <h3>{t.lastHour}</h3>
   {#if nodes.some(({ history }) => history.length > 1)}
     <div class="charts">

@@ -1,6 +1,7 @@
 <script lang="ts">
   import type { TestFinding, TestStep } from "@hubbub/client";
   import { onMount } from "svelte";
+  import { deviceWords } from "../i18n/device-words";
   import { useConnection, usePage } from "../state/context";
   import { copy } from "../ui/copy";
   import Icon from "../ui/Icon.svelte";
@@ -27,13 +28,19 @@
   let found = $state.raw<ReadonlyMap<TestStep, TestFinding>>(new Map());
   let running = $state(false);
   const result = $derived(running ? "running" : verdict(found));
+  /** Whether voice can use a WebSocket where all other transports are closed. */
+  let hasFallback = $state(false);
 
   async function run() {
     if (running) return;
     found = new Map();
     running = true;
     const client = connection.client ?? connection.open(name || t.visitor);
-    await connection.finish(client.testConnection((finding) => (found = new Map(found).set(finding.step, finding))));
+    const testing = client.testConnection((finding) => {
+      found = new Map(found).set(finding.step, finding);
+      if (finding.step === "websocket") hasFallback = finding.voice === true;
+    });
+    await connection.finish(testing);
     running = false;
   }
 
@@ -53,7 +60,9 @@
 </script>
 
 <Modal title={t.title} testid="connection-test" data-result={result} {onclose}>
-  <p class="verdict {result}" role="status">{t.verdict[result]}</p>
+  <p class="verdict {result}" role="status">
+    {result === "closed" && hasFallback ? deviceWords(language.locale).onlyVoice : t.verdict[result]}
+  </p>
   <ul>
     {#each steps as step (step)}
       {@const finding = found.get(step)}

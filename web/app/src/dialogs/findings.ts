@@ -51,7 +51,7 @@ function blocked(t: Messages, step: TestStep, side: TestFinding["side"], ports: 
 }
 
 /** Formats media ports, which are usually consecutive: one per media worker. */
-function range(ports: readonly number[]): string {
+export function range(ports: readonly number[]): string {
   const [first, last] = [ports[0], ports.at(-1)];
   if (first === undefined || first === last) return String(first ?? "");
   return last! - first === ports.length - 1 ? `${first}–${last}` : ports.join(", ");

@@ -1,5 +1,6 @@
 <script lang="ts">
   import { fly } from "svelte/transition";
+  import { deviceWords } from "../i18n/device-words";
   import { usePage, useRoomPart } from "../state/context";
   import { openConnectionTest } from "../state/app/global-dialogs.svelte";
   import EncryptionProblem from "./EncryptionProblem.svelte";
@@ -19,28 +20,21 @@
         ? "camera"
         : null,
   );
-  const kind = $derived(
-    transport.connection === "reconnecting" || transport.connection === "connecting"
-      ? "reconnecting"
-      : roomInfo.encryption.state === "failed"
-        ? "encryption"
-        : transport.playbackBlocked
-          ? "playback"
-          : transport.mediaProblem
-            ? "media"
-            : silenced
-              ? "silenced"
-              : voice.afterAbsence
-                ? "absence"
-                : null,
-  );
-  const mediaText = $derived(
-    transport.mediaProblem === "blocked"
-      ? t.mediaBlocked
-      : transport.mediaProblem === "unsupported"
-        ? t.mediaUnsupported
-        : t.media,
-  );
+  let knowsOfNoVideo = $state(false);
+  const kind = $derived.by(() => {
+    if (transport.connection === "reconnecting" || transport.connection === "connecting") return "reconnecting";
+    if (roomInfo.encryption.state === "failed") return "encryption";
+    if (transport.playbackBlocked) return "playback";
+    if (transport.mediaProblem) return "media";
+    if (silenced) return "silenced";
+    if (voice.afterAbsence) return "absence";
+    return video.isMissed && !knowsOfNoVideo ? "no-video" : null;
+  });
+  const mediaText = $derived.by(() => {
+    if (transport.mediaProblem === "unsupported") return t.mediaUnsupported;
+    if (transport.mediaProblem !== "blocked") return t.media;
+    return transport.webSocketVoice === "unsupported" ? deviceWords(language.locale).noFallback : t.mediaBlocked;
+  });
 
   let now = $state(Date.now());
   $effect(() => {
@@ -82,6 +76,9 @@
       {:else if kind === "absence"}
         <span role="status">{t.absence}</span>
         <button type="button" class="button" onclick={() => voice.dismissAbsence()}>{t.gotIt}</button>
+      {:else if kind === "no-video"}
+        <span role="status">{deviceWords(language.locale).noVideo}</span>
+        <button type="button" class="button" onclick={() => (knowsOfNoVideo = true)}>{t.gotIt}</button>
       {:else}
         <span class="pulse"></span>
         {mediaText}
@@ -133,6 +130,7 @@
   .playback,
   .silenced,
   .absence,
+  .no-video,
   .media {
     padding-right: 8px;
   }

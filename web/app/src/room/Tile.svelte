@@ -49,7 +49,7 @@
   const id = $derived(person.id);
   const own = $derived(person.id === roster.self.id);
   const muted = $derived(own ? voice.muted || !voice.hasMicrophone : person.muted);
-  const speaking = $derived(roster.isSpeaking(person));
+  const speaking = $derived(roster.isSpeaking(person) && !(own && transport.mediaProblem));
   const published = $derived(attributesOf(person));
   const deafened = $derived(own ? voice.deafened : published.deafened);
   const away = $derived(person.state === "reconnecting");

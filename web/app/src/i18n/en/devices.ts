@@ -1,4 +1,4 @@
-/** Device changes and sounds. Loaded with the views of rooms and calls. */
+/** Device changes, sounds and transports. Loaded with the views of rooms and calls. */
 export const devices = {
   microphone: (name: string) => `Microphone switched to ${name}.`,
   microphoneMuted: (name: string) => `Microphone switched to ${name}. You’re muted.`,
@@ -18,5 +18,10 @@ export const devices = {
   talkKeyMuted: "You’re muted, so your talk key does nothing.",
   openWithoutKey: "Your microphone is open without the talk key. Set Input mode to Push to talk.",
   holdEitherKey: (key: string) => `Hold ${key} or your hubbub-ptt key to talk`,
+  noVideo: "Video is unavailable: your network or the server’s firewall blocks it. Voice still works.",
+  noVideoShort: "Video is unavailable",
+  onlyVoice: "Voice works over HTTPS, but video can’t connect. Here’s what to try:",
+  noFallback:
+    "Can’t connect to voice. WebRTC is blocked, and this browser can’t use HTTPS instead. Update it, or try Chrome or Firefox on a computer.",
   typing: "Your talk key types while you’re in a text field. Press Esc or click outside it to talk.",
 };

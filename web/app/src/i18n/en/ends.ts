@@ -4,7 +4,8 @@ export const banner = {
   retryIn: (s: number) => `Connection lost. Retrying in ${s} s.`,
   back: "Reconnected.",
   media: "Voice disconnected. Reconnecting… Chat still works.",
-  mediaBlocked: "Can’t connect to voice. Your network may be blocking it. Chat still works, and we’ll keep trying.",
+  mediaBlocked:
+    "Can’t connect to voice. Your network or the server may be blocking it. Chat still works, and we’ll keep trying.",
   mediaUnsupported: "This browser doesn’t support voice. You can still chat.",
   playback: "Your browser blocked audio playback.",
   resume: "Enable audio",

@@ -71,6 +71,11 @@ export const health = {
       `${plural(n, "message is", "messages are")} waiting to be saved. Don’t restart the server.`,
     redisDown: "Redis is unreachable. Voice and chat continue.",
     s3Down: "S3 is unreachable. Files can’t be uploaded or opened.",
+    webSockets: (n: number, all: number) =>
+      `${n} of ${plural(all, "voice connection", "voice connections")} use HTTPS instead of WebRTC, and have no video.`,
+    openPorts: (ports: string) =>
+      `Nobody has reached the media ports from the internet. For video, open UDP and TCP ${ports} in the firewall, and forward them in the router.`,
+    portsOpen: "Other users reach the media ports, so these users’ networks block them.",
     split: "The nodes use different databases or buckets, so users see different data. Compare their settings.",
     dataId: (id: string) => `data ID ${id}`,
     restore: "Pending restore",

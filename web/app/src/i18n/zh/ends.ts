@@ -5,7 +5,7 @@ export const banner: typeof en.banner = {
   retryIn: (s) => `连接已断开，${s} 秒后重试。`,
   back: "已重新连接。",
   media: "语音已断开，正在重新连接。聊天仍可使用。",
-  mediaBlocked: "无法连接语音，可能被当前网络阻止。聊天仍可使用，我们会继续尝试。",
+  mediaBlocked: "无法连接语音，可能被当前网络或服务器阻止。聊天仍可使用，我们会继续尝试。",
   mediaUnsupported: "此浏览器不支持语音，您仍可使用文字聊天。",
   playback: "浏览器阻止了音频自动播放。",
   resume: "开启声音",

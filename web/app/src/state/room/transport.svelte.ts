@@ -1,4 +1,11 @@
-import type { ConnectionQuality, ConnectionState, MediaProblem, MediaState, QualityScore } from "@hubbub/client";
+import type {
+  ConnectionQuality,
+  ConnectionState,
+  MediaProblem,
+  MediaState,
+  QualityScore,
+  WebSocketVoice,
+} from "@hubbub/client";
 import type { Announcer } from "../app/announcer.svelte";
 import type { Page } from "../app/page.svelte";
 import type { VoiceClient, VoiceRoom } from "../app/voice-client";
@@ -11,6 +18,7 @@ export class Transport {
   media = $state<MediaState>("none");
   /** Why media is not flowing. It persists across retries until media connects. */
   mediaProblem = $state<MediaProblem>();
+  webSocketVoice = $state<WebSocketVoice>("unused");
   /** The latest local connection quality. */
   quality = $state.raw<ConnectionQuality>();
   playbackBlocked = $state(false);
@@ -28,6 +36,7 @@ export class Transport {
     this.connection = client.state;
     this.media = room.mediaState;
     this.mediaProblem = room.mediaProblem;
+    this.webSocketVoice = room.webSocketVoice;
     this.playbackBlocked = room.playbackBlocked;
   }
 
@@ -45,7 +54,10 @@ export class Transport {
       }),
       room.on("media", (state, problem) => {
         this.media = state;
-        if (problem || state === "connected") this.mediaProblem = problem;
+        if (problem || state === "connected") {
+          this.mediaProblem = problem;
+          this.webSocketVoice = room.webSocketVoice;
+        }
       }),
       room.on("playbackBlocked", (blocked) => (this.playbackBlocked = blocked)),
       room.on("quality", (quality) => (this.quality = quality)),

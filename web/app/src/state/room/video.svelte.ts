@@ -6,6 +6,7 @@ import {
   type VideoQuality,
   type VideoStatus,
 } from "@hubbub/client";
+import { deviceWords } from "../../i18n/device-words";
 import type { BlockFilter } from "../app/block-filter.svelte";
 import { toCaptureError } from "../app/capture.svelte";
 import type { Page } from "../app/page.svelte";
@@ -78,6 +79,7 @@ export class Video {
       this.#publishing.close,
       room.on("video", () => void this.#changes++),
       room.on("videoStatus", () => void this.#changes++),
+      room.on("media", () => void this.#changes++),
       room.on("camera", (track, error) => {
         if (track) page.camera.error = null;
         else if (!error) page.camera.close();
@@ -117,7 +119,9 @@ export class Video {
   /** The localized reason why a video that is on is absent; empty if it is there or on its way. */
   whyAbsent(person: Participant, source: VideoSource): string {
     const reasons: Partial<Record<VideoStatus, string>> = this.#page.language.t.video.absent;
-    return reasons[this.status(person, source)] ?? "";
+    const status = this.status(person, source);
+    if (status === "no_slot" && this.isBlocked) return deviceWords(this.#page.language.locale).noVideoShort;
+    return reasons[status] ?? "";
   }
 
   /** Whether the video is on display, but several seconds late. */
@@ -133,8 +137,25 @@ export class Video {
     return this.#people().some(isLimited) ? "fair" : "good";
   }
 
-  /** The localized reason why the user cannot publish; empty if they can. */
+  /** Whether the connection carries only voice. */
+  get isBlocked(): boolean {
+    void this.#changes;
+    return this.#room.webSocketVoice === "active";
+  }
+
+  /** Whether that keeps somebody's video from the user, or theirs from the others. */
+  get isMissed(): boolean {
+    const isOn = ({ camera, screen }: Participant) => camera || screen;
+    return this.isBlocked && (this.camera !== null || this.screen !== null || this.#people().some(isOn));
+  }
+
+  /** The localized reason why the user cannot publish; empty if they can. What is on already waits for WebRTC. */
   refusal(source: VideoSource): string {
+    const isBlocked = this.isBlocked && this[source] === null;
+    return this.#prohibition(source) || (isBlocked ? deviceWords(this.#page.language.locale).noVideo : "");
+  }
+
+  #prohibition(source: VideoSource): string {
     void this.#people();
     if (this.#room.self.timedOut) return this.#page.language.t.safety.inTimeout;
     if (this.#room.self.role !== "listener") return "";
@@ -249,7 +270,7 @@ export class Video {
 
   async #publishCamera(track: MediaStreamTrack | null): Promise<void> {
     if (!track) return;
-    if (this.#closed || this.refusal("camera")) return this.#page.camera.close();
+    if (this.#closed || this.#prohibition("camera")) return this.#page.camera.close();
     await this.#attempt(this.#room.setCamera(track));
     if (!this.camera) this.#page.camera.close();
   }
