@@ -97,7 +97,9 @@ func (s *Service) control(r *http.Request, header http.Header) error {
 			c.Action)
 	}
 	at := s.find(r.Context(), user)
-	at.State.write(header)
+	if !at.Away { // a program that is told no state repeats its request, until the client has it too
+		at.State.write(header)
+	}
 	isWhisper := c.Action == whisper || c.Action == endWhisper
 	switch {
 	case c.Action == check:
@@ -160,6 +162,8 @@ func (s *Service) set(ctx context.Context, at location, user string, query url.V
 		return s.route(ctx, at, command{User: user, Action: deafen, On: deafened}).err()
 	case muted != nil && *muted != at.State.Muted:
 		return s.route(ctx, at, command{User: user, Action: mute, On: muted}).err()
+	case at.Away:
+		return errAway()
 	}
 	return nil
 }
@@ -175,6 +179,8 @@ func wantedIn(query url.Values, name string) (*bool, error) {
 		return nil, wire.Invalid("%s is %.20q, must be true or false", name, given)
 	}
 }
+
+func errAway() *wire.Error { return wire.Conflict("your client is reconnecting, and can only be muted") }
 
 func (o outcome) err() error {
 	switch {

@@ -11,6 +11,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/netip"
+	"slices"
 	"sync"
 	"time"
 
@@ -132,6 +133,16 @@ type location struct {
 	JoinedAt int64        `json:"joinedAt"` // Unix milliseconds; 0: there is no session
 	// State is nil from a node of v0.2.0, which must get no action that it does not know: its clients would deafen.
 	State *state `json:"state,omitempty"`
+	// Away is set while the session has no connection. Its media may go on, but it gets no command.
+	Away bool `json:"away,omitempty"`
+}
+
+// precedes reports whether a command goes to this session rather than to another.
+func (l location) precedes(other location) bool {
+	if l.JoinedAt == 0 || other.JoinedAt == 0 || l.Away == other.Away {
+		return l.JoinedAt > other.JoinedAt
+	}
+	return other.Away
 }
 
 // command is an action for a user's voice session. It is sent between nodes as JSON.
@@ -142,17 +153,33 @@ type command struct {
 	On     *bool         `json:"on,omitempty"` // the state that a toggle is meant to reach
 }
 
+// silences reports whether the command mutes or deafens a session that is in some state.
+func (c command) silences(now *state) bool {
+	isOn := map[string]bool{mute: now.Muted, deafen: now.Deafened}
+	before, toggles := isOn[c.Action]
+	if c.On != nil {
+		return toggles && *c.On
+	}
+	return toggles && !before
+}
+
 // outcome is the result of a command on one node. It is sent between nodes as JSON.
 type outcome struct {
 	Found   bool        `json:"found"`             // the user has a voice session
 	Refusal *wire.Error `json:"refusal,omitempty"` // why the command has no effect there
 }
 
-// localSession returns the user's client on this node that joined a room last, or nil.
+// localSession returns the user's client on this node that joined a room last, or nil. A connected one comes first.
 func (s *Service) localSession(user string) (found *online.Client, at location) {
-	for _, c := range s.cfg.Hub.Of(user) {
-		if p, err := c.Seat.Participant(); err == nil && c.SupportsRemote && p.JoinedAt.UnixMilli() > at.JoinedAt {
-			found, at = c, location{s.cfg.Hub.Nodes.Self(), p.JoinedAt.UnixMilli(), stateOf(p)}
+	connected := s.cfg.Hub.Of(user)
+	for _, c := range s.cfg.Hub.Known(user) {
+		p, err := c.Seat.Participant()
+		if err != nil || !c.SupportsRemote {
+			continue
+		}
+		here := location{s.cfg.Hub.Nodes.Self(), p.JoinedAt.UnixMilli(), stateOf(p), !slices.Contains(connected, c)}
+		if here.precedes(at) {
+			found, at = c, here
 		}
 	}
 	return found, at
@@ -173,7 +200,7 @@ func (s *Service) find(ctx context.Context, user string) location {
 	ctx, cancel := context.WithTimeout(ctx, rpcTimeout)
 	defer cancel()
 	for _, at := range rpc.CallAll[location](ctx, s.cfg.Hub.Nodes, kindFind, user) {
-		if at.JoinedAt > newest.JoinedAt {
+		if at.precedes(newest) {
 			newest = at
 		}
 	}
@@ -230,15 +257,22 @@ func (s *Service) refusal(c *online.Client, p room.Participant, action string) *
 
 // deliver sends a command to the user's voice session on this node.
 func (s *Service) deliver(c command) outcome {
-	client, _ := s.localSession(c.User)
+	client, at := s.localSession(c.User)
 	if c.Action == release {
 		s.end(c.User)
-		return outcome{Found: client != nil}
+		return outcome{Found: client != nil && !at.Away}
 	}
 	if client == nil {
 		return outcome{}
 	}
 	p, _ := client.Seat.Participant()
+	if !p.Muted && c.silences(at.State) {
+		// After the notification, which toggles. The client's connection may be down or stalled while its media flows.
+		defer s.mute(c.User, client)
+	}
+	if at.Away {
+		return outcome{Found: true, Refusal: errAway()}
+	}
 	if err := s.refusal(client, p, c.Action); err != nil {
 		client.Send(online.NoSender, noticeRefused.Frame(controlEvent{Action: c.Action}))
 		return outcome{Found: true, Refusal: err}
@@ -282,13 +316,17 @@ func (s *Service) expire(user string, l *lease) {
 	}
 	l.client.Send(online.NoSender, noticeControl.Frame(controlEvent{Action: release}))
 	s.mu.Unlock()
-	if !l.opened {
-		return
+	if l.opened {
+		s.mute(user, l.client)
 	}
+}
+
+// mute mutes a participant without their client.
+func (s *Service) mute(user string, client *online.Client) {
 	ctx, cancel := context.WithTimeout(s.ctx, muteTimeout)
 	defer cancel()
-	seat := s.cfg.SeatOf(l.client.Seat)
+	seat := s.cfg.SeatOf(client.Seat)
 	if err := seat.Update(ctx, room.Change{Muted: new(true)}, func(room.Participant) {}); err != nil {
-		s.cfg.Log.Debug("failed to mute after an expired press", "user", user, "err", err) // usually, they have left
+		s.cfg.Log.Debug("failed to mute for a remote control", "user", user, "err", err) // usually, they have left
 	}
 }

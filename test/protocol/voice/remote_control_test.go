@@ -119,6 +119,30 @@ func TestRemoteControlSetsAndReportsState(t *testing.T) {
 	})
 }
 
+func TestRemoteControlMutesWithoutTheClient(t *testing.T) {
+	inprocess.TestPair(t, scenario.TokensAndGuests, func(t *testing.T, a, b *inprocess.Server) {
+		for _, action := range []string{"mute", "deafen", "set?muted=true", "set?deafened=true"} {
+			for isConnected, status := range map[bool]int{true: 204, false: 409} {
+				user := testclient.Unique("ada")
+				ada := b.Connect(t, client.ConnectParams{Token: testclient.Token(t, user, nil), Remote: true}).In(user)
+				token, err := ada.MakeRemoteToken(t.Context())
+				require.NoError(t, err)
+				bea := a.Member(t, testclient.Unique("bea"), nil).In(user)
+				if !isConnected {
+					ada.Abort()
+					bea.WantState(ada.ID(), "reconnecting")
+				}
+				got, state := controlAndState(t, a, token, action)
+				require.Equal(t, status, got, action)
+				require.Equal(t, isConnected, state[0] != "", "only a connected client's state is reported")
+				testclient.Await(bea, "participant_updated", func(e client.ParticipantEvent) bool {
+					return e.Participant.ID == ada.ID() && e.Participant.Muted
+				})
+			}
+		}
+	})
+}
+
 func TestRemoteControlReportsWhyTheUserCannotSpeak(t *testing.T) {
 	inprocess.TestPair(t, scenario.TokensAndGuests, func(t *testing.T, a, b *inprocess.Server) {
 		ctx, mod := t.Context(), b.Member(t, "mod", testclient.Grants{"admin": true})
