@@ -5,6 +5,7 @@ import { listMicrophones, type AudioDevice, type MicrophoneError } from "../medi
 import type { MicrophoneProblem } from "../media/microphone.js";
 import type { Room } from "../room.js";
 import { rememberDevice } from "../voice/chosen-devices.js";
+import { chimeOnCapture } from "../voice/capture-chime.js";
 import { VoiceController, type Stay } from "../voice/controller.js";
 import { roomDevices } from "../voice/room-devices.js";
 import type { Seat } from "../voice/seat.js";
@@ -329,7 +330,7 @@ export class RoomController {
       this.#encrypted.check(this.#roomId, visit.key);
       const voice = this.#voiceOf(visit, client);
       const request = { devices: roomDevices(), muted: this.#muted, claim: saved?.claim, requestedAt, mutesIn };
-      const stay = voice.join(name, { ...encryption, ...request });
+      const stay = voice.join(name, { ...encryption, ...request, seated: chimeOnCapture });
       const { seat } = stay;
       this.#followStay(visit, voice, stay);
       await seat.settled();

@@ -1,3 +1,5 @@
+import { playMelody, type Melody } from "./melody.js";
+
 /**
  * Blink freezes a hidden page on Android a minute after it was last audible, which pauses all its audio, even with WebRTC
  * and an open microphone (`PageSchedulerImpl::UpdateFrozenState`, feature `stop-in-background`). A page is audible above
@@ -6,8 +8,8 @@
 const KEEP_ALIVE = { frequency: 20, gain: 10 ** (-60 / 20) };
 /** The longest window of an analyser: 0.7 s at 48 kHz. */
 const WINDOW = 32_768;
-/** The notes in Hz of the sound for a lost microphone, and the seconds between them. */
-const ALERT = { notes: [622.25, 415.3, 622.25, 415.3], step: 0.13, gain: 0.12 };
+/** The sound for a lost microphone. */
+const ALERT: Melody = { notes: [622.25, 415.3, 622.25, 415.3], step: 0.13, gain: 0.12 };
 
 /** The audio graph of a hidden page. It is connected to no track that is sent. */
 export class BackgroundAudio {
@@ -42,18 +44,7 @@ export class BackgroundAudio {
   }
 
   playAlert(): void {
-    for (const [i, frequency] of ALERT.notes.entries()) {
-      const at = this.#context.currentTime + 0.05 + i * ALERT.step;
-      const end = at + 5 * ALERT.step;
-      const tone = new OscillatorNode(this.#context, { frequency });
-      const envelope = new GainNode(this.#context, { gain: 0 });
-      envelope.gain.setValueAtTime(0, at);
-      envelope.gain.linearRampToValueAtTime(ALERT.gain, at + 0.008);
-      envelope.gain.exponentialRampToValueAtTime(0.0001, end);
-      tone.connect(envelope).connect(this.#context.destination);
-      tone.start(at);
-      tone.stop(end);
-    }
+    playMelody(this.#context, ALERT);
   }
 
   resume(): void {

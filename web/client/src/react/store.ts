@@ -6,6 +6,7 @@ import type { User } from "../core/protocol.js";
 import type { JoinOptions } from "../media/room-options.js";
 import type { ReceivedWhisper } from "../messaging/whispers.js";
 import type { Room } from "../room.js";
+import { chimeOnCapture } from "../voice/capture-chime.js";
 import { placeOf, VoiceController } from "../voice/controller.js";
 import { startsMuted, type MuteMemory } from "../voice/kept-mute.js";
 import { roomDevices } from "../voice/room-devices.js";
@@ -100,17 +101,18 @@ export class Store extends Client {
   /** The application's own join, which belongs to no component. */
   override async join(name: string, options: JoinOptions = {}): Promise<Room> {
     if (!this.#started) throw notConnected();
-    const request = this.requestFor(options);
+    const { devices } = this.requestFor(options);
     const isMuted = startsMuted(this.memory.kept, placeOf(name));
     const room = await super.join(name, { ...options, ...(isMuted && { muted: true }) });
-    if (room === this.room) this.voice.adopt(room, { devices: request.devices });
+    if (room === this.room) this.voice.adopt(room, { devices, seated: chimeOnCapture });
     return room;
   }
 
   /** Call it when the join begins. A muted join counts as the user's mute. */
   requestFor(options: SeatOptions): SeatRequest<Room> {
     if (options.muted) this.memory.kept = "muted";
-    return { ...options, devices: roomDevices((kind) => this.deviceChoice.of(kind)) };
+    const devices = roomDevices((kind) => this.deviceChoice.of(kind));
+    return { ...options, devices, seated: chimeOnCapture };
   }
 
   handleOf(name: string): RoomHandle {
