@@ -122,18 +122,24 @@ test("accepting a call leaves the room and offers to return", async () => {
   expect(calls.outcome).toMatchObject({ kind: "ended", person: bob, duration: 65_000, back: "tea" });
 });
 
-test.each([
-  ["before it is placed", false],
-  ["while it rings", true],
-])("after a mute %s, a call starts muted: %s", async (_, isWhileRinging) => {
+type Control = "mute" | "deafen";
+test.each<[Control[], Control[], { muted: boolean; deafened: boolean }]>([
+  [["mute"], [], { muted: false, deafened: false }],
+  [[], ["mute"], { muted: true, deafened: false }],
+  [[], ["mute", "mute"], { muted: false, deafened: false }],
+  [["mute"], ["mute", "mute"], { muted: true, deafened: false }],
+  [[], ["deafen"], { muted: true, deafened: true }],
+  [["mute"], ["deafen"], { muted: true, deafened: true }],
+])("after %j in a room and %j while it rings, a call starts as %j", async (before, during, { muted, deafened }) => {
   const session = sessionIn(page, new Room(), connectionTo(client));
   navigation.go({ kind: "room", session });
-  if (!isWhileRinging) await session.voice.toggleMuted();
+  for (const control of before) session.voice.toggle(control);
   await place();
-  if (isWhileRinging) await session.voice.toggleMuted();
+  for (const control of during) session.voice.toggle(control);
   becomes(outgoing, "accepted");
   await vi.advanceTimersByTimeAsync(0);
-  expect(client.join.mock.lastCall).toMatchObject([outgoing.room, { muted: isWhileRinging }]);
+  expect(client.join.mock.lastCall).toMatchObject([outgoing.room, { muted }]);
+  expect(navigation.session?.voice.deafened).toBe(deafened);
 });
 
 test("a call keeps the room's deafen for the way back, and a reload does not leave push-to-talk open", async () => {

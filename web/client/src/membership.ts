@@ -31,7 +31,7 @@ export interface MembershipParts {
   claim: number | undefined;
   /** The user has entered the room `to` in another session, and the server has taken us out of this one. */
   displaced: (to: string) => void;
-  /** A host has muted the user, who is muted. */
+  /** A host has muted the user, who is muted, or may have while the connection was down. */
   keptMuted: () => void;
   /** The room's name. */
   name: string;
@@ -169,6 +169,10 @@ export class Membership {
   /** Rejoins on a new link. `mediaReady` resolves when media has switched over. */
   async rejoin(link: Link, { resumed, moving }: Rejoin): Promise<{ mediaReady: Promise<void> }> {
     const { audio } = this.#parts;
+    if (this.#mute.mayMissHostMute) {
+      this.#parts.keptMuted();
+      this.mute();
+    }
     let prepared = resumed && !moving && audio.canReuseConnection ? undefined : await audio.prepare();
     let joined: JoinResult;
     try {

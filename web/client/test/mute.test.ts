@@ -79,6 +79,17 @@ describe("Mute", () => {
     expect([m.muted, sent, changes]).toEqual([true, [true], [true]]);
   });
 
+  it("may miss a host's mute until the server knows that it is no longer withheld", async () => {
+    const m = mute(false);
+    const seen = [m.mayMissHostMute];
+    m.withhold(true);
+    await reply();
+    m.withhold(false);
+    seen.push(m.mayMissHostMute);
+    await reply();
+    expect([...seen, m.mayMissHostMute]).toEqual([false, true, false]);
+  });
+
   it("stays muted after a withheld time in which the user has muted", async () => {
     const m = mute(false);
     m.withhold(true);

@@ -18,10 +18,8 @@
   let asking = $state(false);
   let moving = $state(false);
   let broadcasting = $state(false);
-  /** Whether "mute everyone" would mute anyone. */
-  const anyUnmuted = $derived(
-    roster.people.some(({ id, muted, role }) => !muted && role === "speaker" && id !== roster.self.id),
-  );
+  /** Somebody who appears muted may only have a locked phone, and be heard again when they unlock it. */
+  const anySpeaker = $derived(roster.people.some(({ id, role }) => role === "speaker" && id !== roster.self.id));
 
   function lock() {
     void hostActions.lock(!roomInfo.locked);
@@ -46,7 +44,7 @@
 </button>
 {#if anchor}
   <ContextMenu at={{ element: anchor }} label={t.person.hostTools} testid="host-menu" onclose={() => (anchor = null)}>
-    <MenuItem icon="mute-everyone" testid="mute-everyone" disabled={!anyUnmuted} onclick={() => (asking = true)}>
+    <MenuItem icon="mute-everyone" testid="mute-everyone" disabled={!anySpeaker} onclick={() => (asking = true)}>
       {t.hall.muteEveryone}
     </MenuItem>
     <MenuItem

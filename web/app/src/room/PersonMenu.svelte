@@ -148,13 +148,7 @@
       {language.t.broadcast.unmuteStream}
     </MenuItem>
   {:else}
-    <MenuItem
-      icon="microphone-off"
-      testid="person-mute"
-      hint={hints.mute}
-      disabled={person.muted}
-      onclick={() => moderate("mute")}
-    >
+    <MenuItem icon="microphone-off" testid="person-mute" hint={hints.mute} onclick={() => moderate("mute")}>
       {t.mute}
     </MenuItem>
   {/if}

@@ -4,16 +4,34 @@
 
   /** Asks for a click while a sound waits for one. Any click or key lets the output start. */
   let { expectsCalls }: { expectsCalls: boolean } = $props();
-  const { language } = usePage();
+  const { language, microphone } = usePage();
   $effect(() => void (expectsCalls && output.probe()));
   let isBlocked = $state(output.isBlocked);
   $effect(() => {
     output.onblockedchange = () => (isBlocked = output.isBlocked);
     return () => (output.onblockedchange = () => {});
   });
+  // Browsers let a page that captures play, but Firefox does not retry by itself.
+  $effect(() => void (isBlocked && microphone.track && output.play(() => undefined)));
+
+  /** Milliseconds after which a phone that nobody has touched is taken to be lying somewhere. */
+  const unattendedAfter = 5_000;
+  /** `probe` leaves phones out. */
+  let isUnattended = $state(false);
+  $effect(() => {
+    if (!expectsCalls || microphone.track) return;
+    const isUntouched = () => !output.hasRun && navigator.userActivation?.hasBeenActive === false;
+    const timer = setTimeout(() => (isUnattended = isUntouched()), unattendedAfter);
+    return () => {
+      clearTimeout(timer);
+      isUnattended = false;
+    };
+  });
 </script>
 
-{#if isBlocked}
+<svelte:document onclickcapture={() => (isUnattended = false)} onkeydowncapture={() => (isUnattended = false)} />
+
+{#if isBlocked || isUnattended}
   <div role="alert" data-testid="sounds-blocked">
     {language.t.banner.playback}
     <button type="button" class="button primary">{language.t.banner.resume}</button>

@@ -40,6 +40,8 @@ export class Background {
     if (typeof document === "undefined") return;
     const { signal } = this.#listening;
     document.addEventListener("visibilitychange", () => this.#visibilityChanged(), { signal });
+    // A page's last chance to say that it will not be heard (Page Lifecycle, "freeze steps").
+    document.addEventListener("freeze", () => this.#setSystemMuted(true), { signal });
     document.addEventListener("resume", () => this.#unfrozen(), { signal });
     this.#visibilityChanged();
   }
@@ -93,6 +95,7 @@ export class Background {
   /** Freezing pauses every media element, and nothing plays them again while the page is hidden. */
   #unfrozen(): void {
     this.#missed = { ...this.#missed, playback: true };
+    this.#setSystemMuted(this.#silentChecks >= SILENT_CHECKS);
     this.#handlers.resumePlayback();
     if (document.visibilityState !== "hidden") this.#report();
   }

@@ -15,6 +15,8 @@ export class Mute {
   #muted: boolean;
   /** The user is reported to the server as muted, although they have not muted. */
   #withheld = false;
+  /** The server may have the user as muted for that reason, so its roster would not show a host's mute. */
+  #mayHideHostMute = false;
   #atServer: boolean;
   #sending: Promise<void> | undefined;
   #settling: ReturnType<typeof setTimeout> | undefined;
@@ -31,6 +33,11 @@ export class Mute {
     return this.#muted;
   }
 
+  /** Whether a host's mute would have gone unnoticed while the connection was down. */
+  get mayMissHostMute(): boolean {
+    return this.#mayHideHostMute && !this.#muted;
+  }
+
   /** Resolves once acknowledged. If the server refuses, it rejects and we stay muted. */
   set(muted: boolean): Promise<void> {
     if (muted !== this.#muted) {
@@ -43,6 +50,7 @@ export class Mute {
   /** Shows the user to the others as muted, while their microphone delivers nothing. */
   withhold(withheld: boolean): void {
     this.#withheld = withheld;
+    this.#mayHideHostMute ||= withheld;
     if (!this.#muted) this.#sync().catch(() => undefined); // retried on the next notification
   }
 
@@ -88,6 +96,7 @@ export class Mute {
       try {
         await this.#handlers.send(sent);
         this.#atServer = sent;
+        this.#mayHideHostMute = this.#withheld;
       } catch (error) {
         if (sent !== this.#reported) continue;
         if (!sent) this.#adopt();

@@ -114,9 +114,7 @@ export class Calls {
     if (this.outgoing || this.current || this.accepting) return;
     this.outgoing = { person, media };
     this.#shelveOutcome();
-    const talks = () => this.#navigation.session?.voice.talks;
-    const talked = talks();
-    const hasMutedSince = () => talked === true && talks() === false;
+    const silenceSince = this.#navigation.session?.voice.watchSilence();
     const { client } = this.#connection;
     // Trigger the permission prompt now rather than when the callee answers.
     if (!client || !(await this.#page.microphone.ready())) {
@@ -131,7 +129,7 @@ export class Calls {
     this.#ring.start("outgoing");
     try {
       const placed = client.voice.place(person.id, media, (call) =>
-        this.#enter(call, call.to, { muted: hasMutedSince(), camera: camera.track !== null || camera.opening }),
+        this.#enter(call, call.to, { ...silenceSince?.(), camera: camera.track !== null || camera.opening }),
       );
       this.#follow(client.voice.call, person, media);
       await placed;

@@ -422,8 +422,10 @@ export class Rooms {
   /** Shows a room's address, or the root for "". */
   #pushAddress(room: string): void {
     const address = this.#page.keys.addressOf(room);
+    const [, key = ""] = address.split("#");
     if (location.pathname !== address.split(/[?#]/u)[0]) history.pushState(null, "", address);
-    else if (address.includes("#")) history.replaceState(null, "", address);
+    // An invitation beside the key stays until `hideInvitation`.
+    else if (!location.hash.includes(key)) history.replaceState(null, "", address);
   }
 }
 

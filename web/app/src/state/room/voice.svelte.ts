@@ -51,6 +51,8 @@ export class Voice {
   #unmuteAfterHold = false;
   /** Whether to unmute on undeafen. */
   #unmuteLater = false;
+  /** How often the user was unmuted. */
+  #unmutes = 0;
   /** Runs during the release delay of push-to-talk. */
   #releaseTimer: ReturnType<typeof setTimeout> | undefined;
   /** The latest round-trip times to the server, in milliseconds. */
@@ -133,6 +135,16 @@ export class Voice {
     if (screenAudioMuted) return "muted";
     const mutes = this.muted || this.#page.preferences.talkMode === "push";
     return mutes && screen?.getAudioTracks().length ? "shared" : undefined;
+  }
+
+  /** Returns a function that tells whether the user has muted or deafened since now, and still is. */
+  watchSilence(): () => { muted: boolean; deafened: boolean } {
+    const { talks, deafened } = this;
+    const unmutes = this.#unmutes;
+    return () => ({
+      muted: !this.talks && (talks || this.#unmutes > unmutes),
+      deafened: this.deafened && (!deafened || this.#unmutes > unmutes),
+    });
   }
 
   /** Forces mute until the returned function is called. */
@@ -384,6 +396,7 @@ export class Voice {
 
   #onMuted(muted: boolean): void {
     if (muted) this.#page.microphone.rewind(0);
+    else this.#unmutes++;
     if (this.#publishing.now.afterAbsence) return this.silence();
     if (!muted || !this.#seat.mutedByHost) return;
     // A host's mute overrides a held push-to-talk key.
