@@ -1,52 +1,38 @@
 import type { Hint } from "../connection/environment.js";
-import { isSignalingDown, reach, whileReaching } from "../connection/reach.js";
+import { isSignalingDown } from "../connection/reach.js";
 import { HubbubError, toHubbubError } from "../core/errors.js";
 import { sleep } from "../core/sleep.js";
 import type { Connection, Offer, Player } from "./connection.js";
 import { Drain } from "./drain.js";
-import { Fallback } from "./fallback.js";
 import type { ConnectionQuality, MediaProblem, MediaState, WebSocketVoice } from "./room-options.js";
 import type { Gate } from "../encryption/gate.js";
 import { LipSync } from "./lip-sync.js";
 import type { Answered, MediaHandlers, Prepared } from "./media-handlers.js";
-import { Monitor } from "./monitor.js";
 import { Outgoing } from "./outgoing.js";
 import { Peer } from "./peer.js";
 import { isAndroid } from "./platform.js";
 import type { Listening } from "./listening.js";
 import type { NegotiateResult, Slot, Source } from "../core/protocol.js";
 import { assess, type Counters } from "./quality.js";
+import { Recovery } from "./recovery.js";
 import { SlotTable } from "./slot-table.js";
 import type { Layout } from "./transports.js";
 import type { VideoTransceivers } from "./video-transceivers.js";
 
 export type { Answered, MediaHandlers, Prepared };
 
-/** Milliseconds allowed for connecting after an answer, and for an ICE restart. */
-const CONNECT_TIMEOUT = 10_000;
-const ICE_RESTART_TIMEOUT = 6_000;
-/** A brief `disconnected` may recover by itself; a longer one is audible. */
-const DISCONNECTED_GRACE = 500;
-/** How long an ICE restart needs before silence says anything about it. */
-const ICE_RESTART_GRACE = 1_000;
-/** Backoff delays. The last one repeats. */
-const RETRIES = [2_000, 5_000, 10_000, 20_000];
 /** Each adds about 3 kB to the offer, which with ten audio slots must stay well below the 64 KiB frame limit. */
 const MAX_VIDEO_SLOTS = 12;
-/** How long the old connection keeps playing while its replacement connects. */
+/** Milliseconds that the old connection keeps playing while its replacement connects. */
 const HANDOVER_TIMEOUT = 8_000;
 
-/**
- * A room's `Connection` and its `Player`. It recovers from failures with an ICE restart (which keeps the keys and costs
- * about 200 ms of audio), then with a new connection through `join` that carries over all tracks.
- */
+/** A room's `Connection` and its `Player`. Tracks and playback settings carry over to each new connection. */
 export class Media {
   readonly #handlers: MediaHandlers;
   readonly #slotCount: number;
   readonly listening: Listening = { deafened: false, speaker: "" };
-  readonly #fallback: Fallback;
+  readonly #recovery: Recovery;
   #peer: Connection | undefined;
-  #monitor: Monitor | undefined;
   #playback: Player | undefined;
   /** A new connection's playback waits for it. */
   playbackDelay: Promise<void> | undefined;
@@ -63,12 +49,6 @@ export class Media {
   #quality: number | undefined;
   /** The highest count requested. Undefined until video is needed. */
   #videoSlots: number | undefined;
-  #recovery: Promise<void> | undefined;
-  /** Recovery is waiting for signaling: `recoverIfNeeded` runs after the reconnect. */
-  #recoveryDeferred = false;
-  #timer: ReturnType<typeof setTimeout> | undefined;
-  #restartedAt = -Infinity;
-  #failures = 0;
   #closed = false;
   #blocked = false;
   #counters: { peer: Connection; at: Counters } | undefined;
@@ -77,13 +57,15 @@ export class Media {
     this.#slotCount = slots;
     this.#videoSlots = videoSlots === undefined ? undefined : bounded(videoSlots);
     this.#handlers = handlers;
-    this.#fallback = new Fallback(handlers.transports, {
-      current: () => this.#peer,
-      isSilent: () => this.#monitor?.isSilent === true,
-      replace: () => void this.#recoverNext(),
+    this.#recovery = new Recovery(handlers, {
+      state: () => this.#state,
+      setState: (state, problem) => this.#setState(state, problem),
+      isOutdated: () => this.#peer !== undefined && this.#outgoing.gate.rejects(this.#peer.cipher),
+      isAdopting: () => this.#early !== undefined,
+      prepare: () => this.prepare(),
+      adopt: (peer, answered) => this.adopt(peer, answered),
       openWebRTC: async () => this.#withMusic(await handlers.transports.openWebRTC(this.#layout)),
-      negotiateAhead: (offer) => handlers.negotiate({ ...offer, ahead: true }),
-      switchTo: (peer) => this.#switchTo(peer),
+      restartIce: (peer) => this.#restartIce(peer),
     });
   }
 
@@ -152,16 +134,14 @@ export class Media {
       if (!old.peer) this.#setState("connecting", undefined);
       await sleep(0); // the caller of `join` may yet mute or deafen
       if (this.#closed) return peer.close();
-      peer.changed = (changed) => this.#peerChanged(changed);
+      peer.changed = (changed) => this.#recovery.peerChanged(changed);
     }
     peer.setOccupants(slots);
     this.#use(peer);
-    this.#recoveryDeferred = false;
-    this.#watch(CONNECT_TIMEOUT, () => this.#failed());
-    if (peer instanceof Peer) this.#fallback.expect(peer);
+    this.#recovery.expect(peer);
     this.#setState(this.#state === "connected" ? "connected" : "connecting", undefined);
     try {
-      if (keptMedia) this.#peerChanged(peer);
+      if (keptMedia) this.#recovery.peerChanged(peer);
       else if (answer === undefined) throw new Error("server sent no SDP answer");
       else await peer.accept(answer);
     } catch {
@@ -171,7 +151,7 @@ export class Media {
       }
       peer.close();
       if (old.peer && !this.#closed) this.#use(old.peer);
-      return this.#failed("rejected");
+      return this.#recovery.failed("rejected");
     }
     void this.#send().catch(() => undefined); // already reported to the caller of setTrack
     this.#limitAudioBitrate();
@@ -199,13 +179,13 @@ export class Media {
     old.playback?.close();
     old.peer?.close();
     if (this.#closed) peer.close();
-    else void this.#replaceIfOutdated();
+    else void this.#recovery.replaceIfOutdated();
   }
 
   /** Before `close`: gives up the connection if another room can use it, and resolves with it once it is silent. */
   release(): Promise<Peer | undefined> | undefined {
     const peer = this.#webRTC;
-    if (!peer?.isReusable || this.#recovery || this.#early) return undefined;
+    if (!peer?.isReusable || this.#recovery.isRunning || this.#early) return undefined;
     this.#use(undefined);
     peer.drain = new Drain(peer.receivers);
     return this.#outgoing.remove(peer).then(
@@ -218,7 +198,7 @@ export class Media {
   protect(gate: Gate): void {
     this.#outgoing.gate = gate;
     void this.#send().catch(() => undefined); // already reported to the caller of setTrack
-    if (gate.isOpen) void this.#replaceIfOutdated();
+    if (gate.isOpen) void this.#recovery.replaceIfOutdated();
   }
 
   /** Applies a full or partial `slots` update. */
@@ -252,7 +232,7 @@ export class Media {
 
   /** Connects media after a `join` without an offer. */
   start(): Promise<void> {
-    return this.#recover({ replace: true });
+    return this.#recovery.run({ replace: true });
   }
 
   /** Sets a source's track for this and all later connections. */
@@ -320,7 +300,7 @@ export class Media {
         }
         // The offer cannot be rolled back, so replace the connection.
         this.#videoSlots = before;
-        await this.#recover({ replace: true });
+        await this.#recovery.run({ replace: true });
         throw toHubbubError(cause);
       }
     }
@@ -352,20 +332,13 @@ export class Media {
     this.#playback?.resume();
   }
 
-  /** Runs deferred recovery after a rejoin without an offer. One in progress may yet fail on the old link. */
+  /** Call it after a rejoin without an offer. */
   recoverIfNeeded(): void {
-    if (this.#closed) return;
-    if (this.#recovery) void this.#recovery.then(() => this.#recoveryDeferred && this.recoverIfNeeded());
-    else if (this.#recoveryDeferred || this.#peer?.state === "disconnected") void this.#recover();
+    this.#recovery.resume();
   }
 
   hint(hint: Hint): void {
-    if (!this.#peer || hint === "offline") return;
-    // After a network change the old path looks healthy for seconds. Other hints do not justify disturbing a working
-    // connection.
-    const moved = hint === "network" || hint === "online";
-    if (moved) this.#fallback.networkChanged();
-    if (moved || this.#state !== "connected") void this.#recover({ replace: this.#state === "failed" });
+    this.#recovery.hint(hint);
   }
 
   /** Returns statistics since the last call. `shown` holds the IDs of video tracks in use. */
@@ -380,7 +353,7 @@ export class Media {
 
   close(): void {
     this.#closed = true;
-    clearTimeout(this.#timer);
+    this.#recovery.close();
     this.#lipSync.close();
     this.#playback?.close();
     this.#peer?.close();
@@ -398,7 +371,7 @@ export class Media {
       slots: this.#slotCount,
       videoSlots: this.#videoSlots,
       newCipher: () => this.#outgoing.gate.newCipher(),
-      changed: (changed) => this.#peerChanged(changed),
+      changed: (changed) => this.#recovery.peerChanged(changed),
     };
   }
 
@@ -409,21 +382,8 @@ export class Media {
 
   #use(peer: Connection | undefined): void {
     this.#peer = peer;
-    this.#fallback.stop();
     if (peer) this.#outgoing.add(peer);
-    this.#monitor?.close();
-    this.#monitor =
-      this.#webRTC &&
-      new Monitor(this.#webRTC, {
-        reach: (signal) => reach(this.#handlers.ready, signal),
-        dead: () => this.#pathDied(),
-      });
-  }
-
-  /** In other states, recovery is under way. */
-  #pathDied(): void {
-    if (this.#peer?.state === "connected" && performance.now() - this.#restartedAt > ICE_RESTART_GRACE)
-      void this.#recover();
+    this.#recovery.follow(peer);
   }
 
   #synchronize(): void {
@@ -431,15 +391,6 @@ export class Media {
       this.#table.occupied,
       (mid) => this.#webRTC?.receivers.get(mid) ?? this.#webRTC?.videoReceivers.get(mid),
     );
-  }
-
-  get #isOutdated(): boolean {
-    return this.#peer !== undefined && this.#outgoing.gate.rejects(this.#peer.cipher);
-  }
-
-  async #replaceIfOutdated(): Promise<void> {
-    await this.#recovery;
-    if (this.#isOutdated) await this.#recover();
   }
 
   #send(): Promise<void> {
@@ -453,7 +404,7 @@ export class Media {
     } catch (cause) {
       if (this.#closed || peer !== this.#peer) return;
       if (!isSignalingDown(cause)) throw toHubbubError(cause);
-      this.#recoveryDeferred = true;
+      this.#recovery.isDeferred = true;
     }
   }
 
@@ -468,110 +419,12 @@ export class Media {
     return answered;
   }
 
-  #peerChanged(peer: Connection): void {
+  async #restartIce(peer: Peer): Promise<void> {
+    peer.configure(await this.#handlers.transports.configuration());
+    await peer.negotiate((offer) => this.#negotiate(offer), { iceRestart: true, videoSlots: this.#videoSlots });
     if (peer !== this.#peer) return;
-    switch (peer.state) {
-      case "connected":
-        clearTimeout(this.#timer);
-        this.#failures = 0;
-        this.#handlers.transports.worked(peer);
-        if (!this.#webRTC) this.#fallback.seekReturn(peer);
-        this.#setState("connected", undefined);
-        break;
-      case "disconnected":
-        this.#setState("disconnected", "lost");
-        this.#watch(DISCONNECTED_GRACE, () => void this.#recover());
-        break;
-      case "failed":
-        if (!this.#restartable && this.#state === "connected") this.#setState("disconnected", "lost");
-        if (!peer.everConnected) this.#handlers.transports.failed(peer);
-        void this.#recover({ replace: !peer.everConnected });
-        break;
-    }
-  }
-
-  /** Calls `onTimeout` unless connected within `timeout`. */
-  #watch(timeout: number, onTimeout: () => void): void {
-    clearTimeout(this.#timer);
-    if (this.#closed) return;
-    this.#timer = setTimeout(() => {
-      if (this.#peer?.state !== "connected") onTimeout();
-    }, timeout);
-  }
-
-  #recover({ replace = false } = {}): Promise<void> {
-    this.#recovery ??= whileReaching(this.#handlers.ready, () => {
-      const peer = this.#restartable;
-      return replace || !peer || this.#isOutdated ? this.#replace() : this.#restart(peer);
-    }).finally(() => (this.#recovery = undefined));
-    return this.#recovery;
-  }
-
-  /** Replaces the connection after any recovery in progress, unless that does. */
-  async #recoverNext(): Promise<void> {
-    const peer = this.#peer;
-    await this.#recovery;
-    if (peer === this.#peer) await this.#recover({ replace: true });
-  }
-
-  /** The connection, if an ICE restart can repair it. */
-  get #restartable(): Peer | undefined {
-    return this.#webRTC?.cutOff ? undefined : this.#webRTC;
-  }
-
-  /** Moves to a connection that the server holds. Nothing else replaces the connection meanwhile. */
-  async #switchTo(peer: Peer): Promise<boolean> {
-    if (this.#recovery || this.#early) return false;
-    const switching = this.#handlers.join({ keepMedia: true }).then(async (answered) => {
-      if (answered.keptMedia) await this.adopt(peer, answered);
-      return answered.keptMedia === true;
-    });
-    const finish = () => void (this.#recovery = undefined);
-    // The WebSocket may have failed meanwhile.
-    this.#recovery = switching.then(finish, finish).then(() => this.#peer && this.#peerChanged(this.#peer));
-    return switching;
-  }
-
-  async #restart(peer: Peer): Promise<void> {
-    try {
-      peer.configure(await this.#handlers.transports.configuration());
-      await peer.negotiate((offer) => this.#negotiate(offer), { iceRestart: true, videoSlots: this.#videoSlots });
-      if (peer !== this.#peer) return;
-      this.#restartedAt = performance.now();
-      this.#recoveryDeferred = false;
-      this.#handlers.videoReceivers(peer.videoReceivers);
-      void this.#send().catch(() => undefined);
-      this.#fallback.expect(peer);
-      this.#watch(ICE_RESTART_TIMEOUT, () => void this.#recover({ replace: true }));
-    } catch (cause) {
-      if (this.#closed || peer !== this.#peer) return;
-      if (isSignalingDown(cause)) this.#recoveryDeferred = true;
-      else await this.#replace();
-    }
-  }
-
-  async #replace(): Promise<void> {
-    const prepared = await this.prepare();
-    if (!prepared) return;
-    try {
-      const answered = await this.#handlers.join(prepared.description);
-      // Not awaited: another recovery may be needed before it connects.
-      void this.adopt(prepared.peer, answered);
-    } catch (cause) {
-      prepared.peer.close();
-      if (this.#closed) return;
-      if (isSignalingDown(cause)) this.#recoveryDeferred = true;
-      else this.#failed("rejected");
-    }
-  }
-
-  #failed(problem: MediaProblem = this.#peer?.everConnected ? "lost" : "blocked"): void {
-    if (this.#closed) return;
-    if (this.#peer && problem !== "rejected") this.#handlers.transports.failed(this.#peer);
-    this.#setState("failed", problem);
-    const delay = RETRIES[Math.min(this.#failures++, RETRIES.length - 1)] as number;
-    clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => void this.#recover({ replace: true }), delay);
+    this.#handlers.videoReceivers(peer.videoReceivers);
+    void this.#send().catch(() => undefined);
   }
 
   #blockedChanged(): void {

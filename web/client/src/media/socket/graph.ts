@@ -26,8 +26,7 @@ export interface GraphHandlers {
 
 /** A Web Audio graph around the worklet: tracks go in, and the slots' mix goes to the speaker. */
 export class Graph {
-  // Firefox cancels only the echo of a graph that has the microphone's sample rate, which is the default one
-  // (`MediaTrackGraph::GetInstance` in MediaTrackGraph.cpp).
+  // Firefox has one audio graph per sample rate, and the microphone is in that of the default rate (bugzil.la/1674892).
   readonly #context = new AudioContext(navigator.userAgent.includes("Firefox") ? {} : { sampleRate: RATE });
   readonly #handlers: GraphHandlers;
   readonly output: GraphOutput;
