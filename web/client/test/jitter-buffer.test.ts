@@ -83,6 +83,12 @@ describe("the jitter buffer", () => {
     expect(heard.delayAt(3_040 + stall + 2_000)).toBeLessThan(heard.delayAt(2_900) + 15);
   });
 
+  test("learns nothing from the slow start after long stalls", () => {
+    const extra = (spoken: number) => ({ 0: 1_000, 1_900: 120 })[spoken % 4_000] ?? 0;
+    const heard = simulate(16, { arrival: inOrder((spoken) => (spoken < 4_000 ? 0 : extra(spoken))) });
+    expect(heard.delayAt(15_900)).toBeLessThan(heard.delayAt(3_900) + 15);
+  });
+
   test("plays nothing that a long stall has made late", () => {
     const heard = simulate(6, { arrival: inOrder((spoken) => (spoken === 3_000 ? 1_000 : 0)) });
     expect(heard.delayAt(4_100)).toBeLessThan(150);

@@ -21,6 +21,9 @@
         : null,
   );
   let knowsOfNoVideo = $state(false);
+  let knowsOfEcho = $state(false);
+  // Firefox removes next to none of that echo (`make measure WHAT=delay CASES=echo-websocket IN_FIREFOX=viewer`).
+  const mayEcho = $derived(transport.webSocketVoice === "active" && navigator.userAgent.includes("Firefox/"));
   const kind = $derived.by(() => {
     if (transport.connection === "reconnecting" || transport.connection === "connecting") return "reconnecting";
     if (roomInfo.encryption.state === "failed") return "encryption";
@@ -28,7 +31,8 @@
     if (transport.mediaProblem) return "media";
     if (silenced) return "silenced";
     if (voice.afterAbsence) return "absence";
-    return video.isMissed && !knowsOfNoVideo ? "no-video" : null;
+    if (video.isMissed && !knowsOfNoVideo) return "no-video";
+    return mayEcho && voice.hasMicrophone && !knowsOfEcho ? "echo" : null;
   });
   const mediaText = $derived.by(() => {
     if (transport.mediaProblem === "unsupported") return t.mediaUnsupported;
@@ -79,6 +83,9 @@
       {:else if kind === "no-video"}
         <span role="status">{deviceWords(language.locale).noVideo}</span>
         <button type="button" class="button" onclick={() => (knowsOfNoVideo = true)}>{t.gotIt}</button>
+      {:else if kind === "echo"}
+        <span role="status">{deviceWords(language.locale).useHeadphones}</span>
+        <button type="button" class="button" onclick={() => (knowsOfEcho = true)}>{t.gotIt}</button>
       {:else}
         <span class="pulse"></span>
         {mediaText}
@@ -131,6 +138,7 @@
   .silenced,
   .absence,
   .no-video,
+  .echo,
   .media {
     padding-right: 8px;
   }

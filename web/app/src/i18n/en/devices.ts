@@ -19,6 +19,7 @@ export const devices = {
   openWithoutKey: "Your microphone is open without the talk key. Set Input mode to Push to talk.",
   holdEitherKey: (key: string) => `Hold ${key} or your hubbub-ptt key to talk`,
   noVideo: "Video is unavailable: your network or the server’s firewall blocks it. Voice still works.",
+  useHeadphones: "Use headphones. On this connection, Firefox may send the others their own echo.",
   noVideoShort: "Video is unavailable",
   onlyVoice: "Voice works over HTTPS, but video can’t connect. Here’s what to try:",
   noFallback:

@@ -47,14 +47,17 @@ export class Arrivals {
     return isTooLate ? undefined : now - lateness;
   }
 
-  /** The jitter is the second highest peak, so that one stall adds no delay afterwards. */
+  /**
+   * The jitter is the second highest peak, so that one short stall adds no delay afterwards. The second after a long
+   * stall does not count either, because TCP is in slow start (RFC 5681, section 3.1).
+   */
   #record(lateness: number, now: number): void {
     if (now - this.#secondBegan >= RATE) {
       this.#secondBegan = now;
       this.#peaks = [...this.#peaks.slice(1 - MEMORY), 0];
     } else if (lateness <= this.#peaks.at(-1)!) return;
     this.#peaks[this.#peaks.length - 1] = lateness;
-    const bearable = this.#peaks.filter((peak) => peak <= MAX_JITTER);
+    const bearable = this.#peaks.filter((peak, i, peaks) => Math.max(peak, peaks[i - 1] ?? 0) <= MAX_JITTER);
     this.#jitter = bearable.sort((a, b) => b - a)[1] ?? INITIAL_JITTER;
   }
 }
