@@ -14,9 +14,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gorilla/websocket"
+	"github.com/pion/rtp"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"hubbub/sfu/transport/ws"
 	"hubbub/signaling/client"
 	"hubbub/test/helpers/testclient"
 	"hubbub/test/helpers/wait"
@@ -246,6 +249,35 @@ func TestProxiesServeWholeWebAppDuringRollingUpgrade(t *testing.T) {
 			}
 			status, _ = p.get(t, from, "/assets/index-older.js")
 			require.Equal(t, http.StatusNotFound, status)
+		}
+	})
+}
+
+// A load balancer gives the media WebSocket to the node with fewer connections, which is not that of the session.
+func TestVoicePassesProxiesWithoutStickySessions(t *testing.T) {
+	t.Parallel()
+	eachProxy(t, func(t *testing.T, start proxyStarter) {
+		c := startCluster(t, clusterConfig{nodes: 2, args: trustProxy})
+		p := start(c, proxyConfig{host: proxyHost, secure: true}, c.members[0].httpAddress(), c.members[1].httpAddress())
+		endpoint := testclient.Endpoint{URL: p.origin(), NetDial: p.dial(c.local.Host(clientHost))}
+		session, err := endpoint.Dial(wait.Context(t), t, client.Options{TLS: p.tls})
+		require.NoError(t, err)
+		for range 3 {
+			var echo client.EchoResult
+			session.MustCall("echo", map[string]string{"offer": ws.Offer(1)}, &echo)
+			dialer := websocket.Dialer{NetDialContext: endpoint.NetDial, TLSClientConfig: p.tls}
+			media, err := ws.Dial(wait.Context(t), dialer, endpoint.WebSocket(), nil, echo.Answer)
+			require.NoError(t, err)
+			t.Cleanup(media.Close)
+			said := rtp.Packet{Header: rtp.Header{Version: 2, PayloadType: ws.PayloadType}, Payload: []byte("hello")}
+			wait.Until(t, "the echo", func() bool {
+				said.SequenceNumber++
+				said.Timestamp += 960
+				require.NoError(t, media.Send(&said))
+				heard, err := media.Receive()
+				require.NoError(t, err)
+				return len(heard) > 0 && bytes.Equal(heard[0].Payload, said.Payload)
+			})
 		}
 	})
 }

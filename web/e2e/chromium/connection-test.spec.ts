@@ -29,7 +29,7 @@ test.describe("with all transports reachable", () => {
 });
 
 test.describe("with media blocked", () => {
-  test.use({ serverOptions: { mediaIP: "203.0.113.7" } });
+  test.use({ serverOptions: { mediaIP: "203.0.113.7", flags: ["--websocket-voice=off"] } });
 
   test("a persistent warning links to the ports to open", async ({ person, room, server }) => {
     const ada = await person("Ada");

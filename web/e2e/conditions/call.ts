@@ -1,12 +1,18 @@
 import type { Browser, Page } from "puppeteer-core";
+import { BLOCK_WEBRTC } from "../src/block-webrtc.ts";
 import { instrumentScript } from "../src/instrument.ts";
 import { SLOW_DISPLAY } from "../src/slow-display.ts";
 import { TONES } from "../src/tones.ts";
 import { Link, type Protocol } from "./link.ts";
 import { PROBE } from "./probe.ts";
 import { type Role, settings } from "./settings.ts";
-import type { Jack } from "./sound-card.ts";
+import type { Devices } from "./sound-card.ts";
 import { type Camera, cameraScript, screenScript, speechScript } from "./sources.ts";
+
+/** The only way that a participant's firewall leaves their media, besides the WebSocket. */
+export type Transport = "udp" | "turn" | "websocket";
+/** For `--turn-listen`. It is free in the network namespace. */
+export const TURN_PORT = 3_478;
 
 /** What a participant does in a call. */
 export interface Part {
@@ -16,7 +22,8 @@ export interface Part {
   /** A tone never pauses, so it keeps its bitrate and shows every gap. Without a voice, they are muted. */
   voice?: "speech" | "tone" | "microphone";
   /** Their place on the sound card, which gives them a browser of their own with real audio devices. */
-  jack?: Jack;
+  jack?: Devices;
+  transport?: Transport;
   /** An X display for that browser's window. Its tabs can then be hidden, and are throttled as a user's are. */
   display?: string;
   /** The app's settings, by name. */
@@ -41,6 +48,8 @@ export type Connect = (participants: Participant[], link: Link) => Promise<void>
 declare global {
   interface Window {
     portAcrossLink(protocol: Protocol, port: number): Promise<number>;
+    /** The last counters of voice over a WebSocket, and the seconds that its worklet has run. */
+    worklet?: { played: number; concealed: number; seconds: number };
   }
 }
 
@@ -53,6 +62,7 @@ export class Call {
     readonly kind: "hubbub" | "direct",
     private readonly browserFor: (part: Part) => Promise<Browser>,
     private readonly connect: Connect,
+    readonly serverProcess?: number,
   ) {}
 
   /** Starts the call on a clean link, and returns the participants' pages by name. */
@@ -70,7 +80,7 @@ export class Call {
   }
 
   private async open(part: Part): Promise<Page> {
-    const { linked, voice, camera, screen, watches, slots, preferences = {} } = part;
+    const { linked, voice, camera, screen, watches, slots, jack, transport, preferences = {} } = part;
     const page = await (await (await this.browserFor(part)).createBrowserContext()).newPage();
     page.setDefaultTimeout(60_000);
     page.on("pageerror", (error) => console.error(`uncaught in a page: ${String(error)}`));
@@ -83,7 +93,13 @@ export class Call {
     if (slots) scripts.push(`(${limitSlots.toString()})(${slots});`);
     if (camera) scripts.push(cameraScript(camera));
     if (screen) scripts.push(screenScript(screen));
-    if (linked) {
+    // The instrument's detour through an element would add delay and CPU time.
+    if (jack) scripts.push(`delete AudioWorkletNode.prototype.connect; (${watchWorklet.toString()})();`);
+    if (transport === "websocket") scripts.push(BLOCK_WEBRTC);
+    else if (transport === "turn") {
+      const port = linked ? await this.link.portFor("tcp", settings.mediaIP, TURN_PORT) : TURN_PORT;
+      scripts.push(`(${relayThrough.toString()})(${port});`);
+    } else if (linked) {
       await page.exposeFunction("portAcrossLink", (protocol: Protocol, port: number) =>
         this.link.portFor(protocol, settings.mediaIP, port),
       );
@@ -102,6 +118,40 @@ function limitSlots(slots: number): void {
     const message = parse(...given) as { result?: { limits?: { slots: number } } } | null;
     if (message?.result?.limits) message.result.limits.slots = slots;
     return message;
+  };
+}
+
+/** Serialized into the page: sets `window.worklet`. */
+function watchWorklet(): void {
+  window.AudioWorkletNode = class extends AudioWorkletNode {
+    constructor(...given: ConstructorParameters<typeof AudioWorkletNode>) {
+      super(...given);
+      let seconds = 0;
+      this.port.addEventListener("message", ({ data }: MessageEvent<{ counters?: Window["worklet"] }>) => {
+        if (data.counters) window.worklet = { ...data.counters, seconds: ++seconds };
+      });
+    }
+  };
+}
+
+/** Serialized into the page: allows only the TURN server, and reaches it at a port. */
+function relayThrough(port: number): void {
+  const relayed = ({ iceServers = [], ...rest }: RTCConfiguration = {}): RTCConfiguration => ({
+    ...rest,
+    iceTransportPolicy: "relay",
+    iceServers: iceServers.map((server) => ({
+      ...server,
+      urls: [server.urls].flat().map((url) => url.replace(/:\d+\?/, `:${port}?`)),
+    })),
+  });
+  window.RTCPeerConnection = class extends RTCPeerConnection {
+    constructor(configuration?: RTCConfiguration) {
+      super(relayed(configuration));
+    }
+
+    override setConfiguration(configuration?: RTCConfiguration): void {
+      super.setConfiguration(relayed(configuration));
+    }
   };
 }
 

@@ -6,14 +6,15 @@ import { cpus } from "node:os";
 import puppeteer, { type Browser } from "puppeteer-core";
 import { afterAll, beforeAll, test } from "vitest";
 import { launchChromium, launchFirefox } from "../firefox/person.ts";
-import { CHROMIUM, CHROMIUM_SHELL_ARGS } from "../src/browsers.ts";
+import { CHROMIUM, CHROMIUM_SHELL_ARGS, FIREFOX, FIREFOX_PREFERENCES } from "../src/browsers.ts";
 import { Server } from "../src/server.ts";
 import { Call, type Part } from "./call.ts";
 import { directly } from "./direct.ts";
 import { fixed } from "./figures.ts";
 import { throughHubbub } from "./hubbub.ts";
+import { startNginx } from "./nginx.ts";
 import { settings } from "./settings.ts";
-import { environmentOf, type Jack } from "./sound-card.ts";
+import { environmentOf, type Devices } from "./sound-card.ts";
 
 /** Runs one call, and returns the figures of its table cell. */
 export type Measure = (call: Call) => Promise<string[]>;
@@ -23,6 +24,8 @@ export interface CaseOptions {
   direct?: boolean;
   /** The server's. */
   flags?: string[];
+  /** Whether the app is served through nginx. */
+  nginx?: boolean;
 }
 
 /** Declares a case, which `id` selects. */
@@ -36,10 +39,14 @@ export function setUpComparison(): Compare {
   let chromium: Browser | undefined;
   let firefox: Browser | undefined;
   const emptyPage = createServer((_, response) => response.setHeader("Content-Type", "text/html").end("<body>"));
-  const plugged: Partial<Record<Jack, Browser>> = {};
+  const plugged: Partial<Record<Devices, Browser>> = {};
   const browserFor = async ({ role, jack, display }: Part) => {
-    if (jack) return (plugged[jack] ??= await launchWithDevices(environmentOf(jack), display));
-    return role && role === settings.inFirefox ? firefox! : chromium!;
+    const inFirefox = role !== undefined && role === settings.inFirefox;
+    if (!jack) return inFirefox ? firefox! : chromium!;
+    return (plugged[jack] ??= await (inFirefox ? launchFirefoxWithDevices : launchWithDevices)(
+      environmentOf(jack),
+      display,
+    ));
   };
 
   beforeAll(async () => {
@@ -56,18 +63,20 @@ export function setUpComparison(): Compare {
     emptyPage.close();
   });
 
-  return (id, title, measure, { direct = true, flags = [] } = {}) => {
+  return (id, title, measure, { direct = true, flags = [], nginx = false } = {}) => {
     test(id, async () => {
       const cells = ["failed", "–"];
       const server = await Server.start({ mediaIP: settings.mediaIP, binary: settings.binary, flags });
+      const proxy = nginx ? await startNginx(server.port) : undefined;
       try {
-        cells[0] = await run(id, new Call("hubbub", browserFor, throughHubbub(server)), measure);
+        const call = new Call("hubbub", browserFor, throughHubbub((proxy ?? server).port), server.pid);
+        cells[0] = await run(id, call, measure);
         if (!direct || !settings.direct) return;
         const address = `http://localhost:${(emptyPage.address() as AddressInfo).port}`;
         cells[1] = await run(id, new Call("direct", browserFor, directly(address)), measure);
       } finally {
         printRow(title, ...cells);
-        await server.stop();
+        await Promise.all([proxy?.stop(), server.stop()]);
       }
     });
   };
@@ -87,6 +96,15 @@ function launchWithDevices(environment: Record<string, string>, display?: string
     env: { ...process.env, ...environment, ...(display && { DISPLAY: display }) },
     args: CHROMIUM_SHELL_ARGS.filter((argument) => !argument.startsWith("--use-fake-device")),
     ignoreDefaultArgs: ["--mute-audio", ...(display ? NO_THROTTLING : [])],
+  });
+}
+
+function launchFirefoxWithDevices(environment: Record<string, string>): Promise<Browser> {
+  return puppeteer.launch({
+    browser: "firefox",
+    executablePath: FIREFOX,
+    env: { ...process.env, ...environment },
+    extraPrefsFirefox: { ...FIREFOX_PREFERENCES, "media.navigator.streams.fake": false },
   });
 }
 

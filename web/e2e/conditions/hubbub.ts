@@ -1,17 +1,16 @@
 import type { Page } from "puppeteer-core";
 import { newRoomKey } from "../src/room-key.ts";
-import type { Server } from "../src/server.ts";
 import type { Connect, Participant } from "./call.ts";
 import { settings } from "./settings.ts";
 
 export const ROOM = "conditions";
 
-/** Connects the participants in a room of the web app. */
-export function throughHubbub(server: Server): Connect {
+/** Connects the participants in a room of the web app at a port. */
+export function throughHubbub(served: number): Connect {
   return async (participants, link) => {
     const path = `/r/${ROOM}${settings.encrypted ? `#k=${newRoomKey()}` : ""}`;
     for (const participant of participants) {
-      const port = participant.linked ? await link.portFor("tcp", "127.0.0.1", server.port) : server.port;
+      const port = participant.linked ? await link.portFor("tcp", "127.0.0.1", served) : served;
       await join(participant, `http://localhost:${port}${path}`);
     }
     for (const { page, camera, screen } of participants) {

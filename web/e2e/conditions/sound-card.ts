@@ -12,6 +12,8 @@ export const RATE = 16_000;
 const CHANNELS = { firstMouth: "front-left", secondMouth: "front-right", ear: "front-center" } as const;
 export type Jack = keyof typeof CHANNELS;
 export type Mouth = Exclude<Jack, "ear">;
+/** A `headset` has the first mouth and the ear. A `speakerphone` plays into its own microphone, the second mouth. */
+export type Devices = Jack | "headset" | "speakerphone";
 const JACKS = Object.keys(CHANNELS) as Jack[];
 const LAYOUT = Object.values(CHANNELS).join(",");
 
@@ -27,7 +29,9 @@ export async function plugInSoundCard(): Promise<void> {
 }
 
 /** The environment of a browser whose default microphone or speaker is a jack. Its other device is silent. */
-export function environmentOf(jack: Jack): Record<string, string> {
+export function environmentOf(jack: Devices): Record<string, string> {
+  if (jack === "headset") return { PULSE_SINK: "ear", PULSE_SOURCE: "firstMouthIn" };
+  if (jack === "speakerphone") return { PULSE_SINK: "secondMouth", PULSE_SOURCE: "secondMouthIn" };
   return jack === "ear"
     ? { PULSE_SINK: jack, PULSE_SOURCE: "null.monitor" }
     : { PULSE_SINK: "null", PULSE_SOURCE: `${jack}In` };

@@ -21,7 +21,9 @@ export interface Stage {
   meet(...browsers: ("firefox" | "chromium")[]): Promise<Person[]>;
   /** Likewise, in an end-to-end encrypted room. */
   meetEncrypted(...browsers: ("firefox" | "chromium")[]): Promise<Person[]>;
-  /** Likewise, with a script that runs in each page first. */
+  /** Like `meet`, with a script that runs in each page first. */
+  meetWith(script: string, ...browsers: ("firefox" | "chromium")[]): Promise<Person[]>;
+  /** Like `meetEncrypted`, with a script that runs in each page first. */
   meetEncryptedWith(script: string, ...browsers: ("firefox" | "chromium")[]): Promise<Person[]>;
 }
 
@@ -69,6 +71,7 @@ export function setStage(): Stage {
 
   return {
     meet: (...kinds) => meet(kinds),
+    meetWith: (script, ...kinds) => meet(kinds, "", `${SLOW_DISPLAY};${script}`),
     meetEncrypted: (...kinds) => meet(kinds, `#k=${newRoomKey()}`),
     meetEncryptedWith: (script, ...kinds) => meet(kinds, `#k=${newRoomKey()}`, `${SLOW_DISPLAY};${script}`),
   };

@@ -1,9 +1,10 @@
 import { describe, expect, it } from "vitest";
+import { BLOCK_WEBRTC } from "../src/block-webrtc.ts";
 import { setStage } from "./stage.ts";
 
 // Browser launches and page loads dominate the run time, so the tests share one file and reuse their pages for many
 // steps.
-const { meet, meetEncrypted, meetEncryptedWith } = setStage();
+const { meet, meetWith, meetEncrypted, meetEncryptedWith } = setStage();
 
 describe("Firefox", () => {
   it("Firefox and Chromium users hear exactly the other unmuted participants", async () => {
@@ -37,6 +38,21 @@ describe("Firefox", () => {
     await ben!.click("camera");
     await ada!.sees(ben!);
     await ben!.sees(ada!);
+  });
+
+  it.each([
+    ["a room", meetWith],
+    ["an encrypted room", meetEncryptedWith],
+  ])("has voice over a WebSocket in %s", async (_, meetBehind) => {
+    const [ada, ben] = await meetBehind(BLOCK_WEBRTC, "firefox", "chromium");
+    await ada!.hears(ben!);
+    await ben!.hears(ada!);
+    await ada!.seesTile(ben!, "data-speaking", "true");
+    await ada!.click("mute");
+    await ben!.hears();
+    await ada!.hears(ben!);
+    await ada!.click("mute");
+    await ben!.hears(ada!);
   });
 
   it("encrypts on a new connection after its first workers did not start", async () => {

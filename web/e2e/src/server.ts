@@ -56,6 +56,10 @@ export class Server {
     return server;
   }
 
+  get pid(): number | undefined {
+    return this.process?.pid;
+  }
+
   /** Stable across restarts. */
   get port(): number {
     return this.addresses.port;

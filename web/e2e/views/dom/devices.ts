@@ -19,7 +19,10 @@ class SuspendedContext extends EventTarget {
 export function installDevices(window: DOMWindow, mediaDevices: FakeDevices): void {
   class Connection extends ModelConnection {
     constructor() {
-      super((work) => window.setTimeout(work));
+      super(
+        (work) => window.setTimeout(work),
+        () => false,
+      );
     }
   }
   Object.assign(window, {
