@@ -15,6 +15,8 @@ type statusRooms struct{ *live.Rooms }
 // Participants implements [serverstatus.Rooms].
 func (r statusRooms) Participants() int { return r.ParticipantsExcept(voicewhisper.IsRoom) }
 
+func (r statusRooms) Connected() (all, webSockets int) { return r.ConnectedExcept(voicewhisper.IsRoom) }
+
 // addServerStatus adds the service behind the admin view. It needs a database, since only accounts can be owners.
 func addServerStatus(
 	b *base, hooks webhooks, rooms roomArea, endpoint *signaling.Server, chat chatArea, accounts accountArea,

@@ -14,9 +14,9 @@ func (s *SFU) Reached() (udp, tcp bool) {
 
 // Connectivity is how clients reach an SFU.
 type Connectivity struct {
-	// Peers counts the open media connections, of which WebSockets use one.
-	Peers, WebSockets int
-	// UsedWebSockets is set once a client has.
+	// WebSockets counts the open ones that carry media.
+	WebSockets int
+	// UsedWebSockets is set once there has been one.
 	UsedWebSockets bool
 	// Reached lists "udp" and "tcp" by the result of [SFU.Reached]. It is not nil.
 	Reached []string
@@ -28,7 +28,6 @@ type Connectivity struct {
 func (s *SFU) Connectivity() Connectivity {
 	c := Connectivity{Reached: []string{}, Ports: []int{}}
 	for _, l := range s.workers {
-		c.Peers += int(l.Counters.Peers.Load())
 		c.WebSockets += int(l.Counters.WebSockets.Load())
 		c.UsedWebSockets = c.UsedWebSockets || l.Counters.FromWebSocket.Load() > 0
 	}

@@ -173,6 +173,11 @@ func TestOnlyFramesAndComponentAreEmbeddable(t *testing.T) {
 		"; frame-ancestors 'self' https://app.example https://*.friend.example")
 	assert.Empty(t, res.Header.Get("Access-Control-Allow-Origin"))
 	assert.Equal(t, "*", serve(t, builtApp(), get("/hubbub-room.js")).Header.Get("Access-Control-Allow-Origin"))
+	withLazyParts := builtApp()
+	withLazyParts["assets/hubbub-room-worklet-F6g7.js"] = &fstest.MapFile{Data: []byte("registerProcessor()")}
+	for path, origin := range map[string]string{"/assets/hubbub-room-worklet-F6g7.js": "*", "/assets/index-Bx1a2b.js": ""} {
+		assert.Equal(t, origin, serve(t, withLazyParts, get(path)).Header.Get("Access-Control-Allow-Origin"), path)
+	}
 	w := httptest.NewRecorder()
 	Handler(func() []string { return nil }).ServeHTTP(w, get("/")) // of whatever is embedded
 	assert.Equal(t, http.StatusOK, w.Code)

@@ -53,7 +53,11 @@ func newAddressWatcher(
 func (w *addressWatcher) run(ctx context.Context) {
 	w.warnIfLoopbackOnly()
 	if names := w.cfg.GivenMediaNames(); len(names) > 0 && len(w.resolved) == 0 {
-		w.log.Warn("--media-ip does not resolve, or only to loopback: using local addresses until it does", "names", names)
+		w.log.Warn(
+			"--media-ip does not resolve, or only to loopback: using local addresses until it does",
+			"names",
+			names,
+		)
 	}
 	if i := slices.IndexFunc(
 		w.advertised, func(a netip.AddrPort) bool { return settings.IsBlockedMediaPort(int(a.Port())) },

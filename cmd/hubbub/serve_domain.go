@@ -21,15 +21,16 @@ const lookupTimeout = 10 * time.Second
 // deriveSettings fills in the defaults that follow from --domain and --public-url: the media addresses and the
 // invitation key.
 func deriveSettings(ctx context.Context, cfg *settings.Server) error {
-	if len(cfg.GivenMediaNames()) > 0 {
+	switch {
+	case len(cfg.GivenMediaNames()) > 0:
 		// A name that does not resolve yet is retried, and addressWatcher warns of it.
 		cfg.MediaIP, _ = resolveMedia(ctx, cfg, resolveWithLocal)
 		cfg.MediaByName = true
-	} else if cfg.Secure() {
+	case cfg.Secure():
 		if err := deriveFromDomain(ctx, cfg); err != nil {
 			return err
 		}
-	} else if cfg.PublicURL != "" && len(cfg.MediaIP) == 0 {
+	case cfg.PublicURL != "" && len(cfg.MediaIP) == 0:
 		if local, err := port.LocalAddresses(); err == nil && !hasPublicIPv4(local) {
 			// If the lookup fails, the local addresses are used until it is retried.
 			cfg.MediaIP, _ = resolveWithLocal(ctx, cfg.Name())

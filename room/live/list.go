@@ -224,6 +224,28 @@ func (rs *Rooms) ParticipantsExcept(skip func(name string) bool) int {
 	return n
 }
 
+// ConnectedExcept counts the local participants whose media has connected, and those among them who use a WebSocket. It
+// leaves out the rooms whose name matches skip.
+func (rs *Rooms) ConnectedExcept(skip func(name string) bool) (all, webSockets int) {
+	for name, r := range rs.all() {
+		if skip(name) {
+			continue
+		}
+		r.read(func(*replica.Replica) {
+			for _, m := range r.members {
+				if m.peer == nil || !isClosed(m.peer.Connected()) {
+					continue
+				}
+				all++
+				if m.peer.UsesWebSocket() {
+					webSockets++
+				}
+			}
+		})
+	}
+	return all, webSockets
+}
+
 // Seats returns the local seats in a room.
 func (rs *Rooms) Seats(name string) []*Seat {
 	if r := rs.find(name); r != nil {

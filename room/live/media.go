@@ -185,7 +185,11 @@ func (r *liveRoom) replaceMedia(m *member, md *media, p room.Participant) error 
 		return nil
 	}
 	if hasFallenBack(m.peer, md.peer) {
-		r.rooms.reportNoMedia("media connection not established, voice uses a WebSocket and has no video", r.name, m.who)
+		r.rooms.reportNoMedia(
+			"media connection not established, voice uses a WebSocket and has no video",
+			r.name,
+			m.who,
+		)
 	}
 	r.dropPeer(m.peer)
 	m.peer, m.slots = nil, nil

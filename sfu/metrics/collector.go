@@ -168,8 +168,12 @@ var (
 		[]string{"lane"},
 		nil,
 	)
-	webSocketsDesc = prometheus.NewDesc("hubbub_sfu_websocket_peers",
-		"Open media connections that use a WebSocket. The others in hubbub_sfu_peers use WebRTC.", nil, nil)
+	webSocketsDesc = prometheus.NewDesc(
+		"hubbub_sfu_websocket_peers",
+		"Open media connections that use a WebSocket. A user who has sent or received a voice whisper has two.",
+		nil,
+		nil,
+	)
 	roomsDesc  = prometheus.NewDesc("hubbub_sfu_rooms", "Rooms with a media router on this node.", nil, nil)
 	relaysDesc = prometheus.NewDesc("hubbub_sfu_relays", "Relay links to other nodes, one per room and node.", nil, nil)
 	delayDesc  = prometheus.NewDesc("hubbub_sfu_forwarding_delay_seconds",

@@ -140,7 +140,8 @@ func parseOffer(text string) (*Offer, error) {
 	}
 	offer.readVideo(description)
 	if isWebSocket {
-		return offer, offer.useWebSocket(connection)
+		err = offer.useWebSocket(connection)
+		return offer, err
 	}
 	offer.Transport, err = parseTransport(description, tagged)
 	return offer, err

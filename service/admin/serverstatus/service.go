@@ -54,6 +54,8 @@ type Backup struct {
 type Rooms interface {
 	// Participants counts this node's participants. It does not block.
 	Participants() int
+	// Connected counts those whose media has connected, and those among them who use a WebSocket. It does not block.
+	Connected() (all, webSockets int)
 	// List returns the participant count of every room in the cluster, by name. The caller owns the map.
 	List(ctx context.Context) map[string]int
 	// Inspect collects a room's state from its nodes, and may block until ctx ends. It fails for an empty room.

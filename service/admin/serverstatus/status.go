@@ -52,7 +52,7 @@ type nodeStatus struct {
 
 // mediaStatus is a MediaStatus of the protocol: how clients reach a node's SFU.
 type mediaStatus struct {
-	// Open media connections, of any transport.
+	// Participants whose media has connected, by any transport.
 	Connections int `json:"connections"`
 	// Those among them that use a WebSocket, and so have no video.
 	WebSockets int `json:"webSockets"`
@@ -164,10 +164,8 @@ func (s *Service) local(ctx context.Context) nodeStatus {
 		Started: s.started.UnixMilli(), History: s.history.all(), Buffered: s.cfg.Buffered(), DataID: s.dataID(),
 	}
 	media := s.cfg.Media.Connectivity()
-	n.Media = &mediaStatus{
-		Connections: media.Peers, WebSockets: media.WebSockets, UsedWebSockets: media.UsedWebSockets,
-		Reached: media.Reached, Ports: media.Ports,
-	}
+	n.Media = &mediaStatus{UsedWebSockets: media.UsedWebSockets, Reached: media.Reached, Ports: media.Ports}
+	n.Media.Connections, n.Media.WebSockets = s.cfg.Rooms.Connected()
 	if s.cfg.Unreachable != nil {
 		ctx, cancel := context.WithTimeout(ctx, queryTimeout/2) // the requesting node must still get the response
 		defer cancel()

@@ -180,7 +180,9 @@ func wantedIn(query url.Values, name string) (*bool, error) {
 	}
 }
 
-func errAway() *wire.Error { return wire.Conflict("your client is reconnecting, and can only be muted") }
+func errAway() *wire.Error {
+	return wire.Conflict("your client is reconnecting, and can only be muted")
+}
 
 func (o outcome) err() error {
 	switch {

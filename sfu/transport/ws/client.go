@@ -57,7 +57,13 @@ type Client struct {
 }
 
 // Dial connects the media of an SDP answer at a server's signaling URL, and waits until the server has accepted it.
-func Dial(ctx context.Context, dialer websocket.Dialer, url string, header http.Header, answer string) (*Client, error) {
+func Dial(
+	ctx context.Context,
+	dialer websocket.Dialer,
+	url string,
+	header http.Header,
+	answer string,
+) (*Client, error) {
 	ticket := TicketOf(answer)
 	if ticket == "" {
 		return nil, errors.New("the SDP answer has no WebSocket ticket")

@@ -16,7 +16,11 @@ func messageOf(t testing.TB, h header, payloads ...string) []byte {
 	t.Helper()
 	b := h.appendTo(nil)
 	for _, payload := range payloads {
-		packet, err := framePacket(new(packetBuffer), &rtp.Header{Version: 2, PayloadType: PayloadType}, []byte(payload))
+		packet, err := framePacket(
+			new(packetBuffer),
+			&rtp.Header{Version: 2, PayloadType: PayloadType},
+			[]byte(payload),
+		)
 		require.NoError(t, err)
 		b = append(b, packet...)
 	}

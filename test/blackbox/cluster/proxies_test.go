@@ -258,7 +258,12 @@ func TestVoicePassesProxiesWithoutStickySessions(t *testing.T) {
 	t.Parallel()
 	eachProxy(t, func(t *testing.T, start proxyStarter) {
 		c := startCluster(t, clusterConfig{nodes: 2, args: trustProxy})
-		p := start(c, proxyConfig{host: proxyHost, secure: true}, c.members[0].httpAddress(), c.members[1].httpAddress())
+		p := start(
+			c,
+			proxyConfig{host: proxyHost, secure: true},
+			c.members[0].httpAddress(),
+			c.members[1].httpAddress(),
+		)
 		endpoint := testclient.Endpoint{URL: p.origin(), NetDial: p.dial(c.local.Host(clientHost))}
 		session, err := endpoint.Dial(wait.Context(t), t, client.Options{TLS: p.tls})
 		require.NoError(t, err)

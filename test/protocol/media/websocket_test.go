@@ -194,6 +194,23 @@ func TestBadMessagesCloseOnlyTheirWebSocket(t *testing.T) {
 	ada.reach(bea, "undisturbed")
 }
 
+func TestServerStatusCountsOnlyConnectedParticipants(t *testing.T) {
+	t.Parallel()
+	s := studio.Start(t, sfu.Config{}, slog.New(slog.DiscardHandler))
+	ada, bea := joinOverWebSocket(s.Guest(t, "ada"), s.Endpoint), joinOverWebSocket(s.Guest(t, "bea"), s.Endpoint)
+	ada.reach(bea, "hello")
+	offerWebSocket(s.Guest(t, "eve"))
+	s.Guest(t, "cem").WithSlots(tea, 2)
+	backend := s.HTTPClient("")
+	backend.Key = testclient.TestKey.Flag()
+	type counts struct{ Connections, WebSockets int }
+	wait.Until(t, "three have connected, two by WebSocket", func() bool {
+		var status struct{ Nodes []struct{ Media counts } }
+		require.NoError(t, backend.Call(t.Context(), "server_status", nil, &status))
+		return status.Nodes[0].Media == counts{Connections: 3, WebSockets: 2}
+	})
+}
+
 func TestWebSocketVoiceCanBeSwitchedOff(t *testing.T) {
 	t.Parallel()
 	s := studio.Start(t, sfu.Config{NoWebSockets: true}, slog.New(slog.DiscardHandler))

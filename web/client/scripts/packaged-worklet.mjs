@@ -22,7 +22,11 @@ await writeFile(
   new URL("worklet-urls.js", socket),
   `let inlined;
 export function* workletUrls() {
-  yield new URL("./worklet.js", import.meta.url).href;
+  try {
+    yield new URL("./worklet.js", import.meta.url).href;
+  } catch {
+    // A bundle that is a classic script has no import.meta.url.
+  }
   yield (inlined ??= URL.createObjectURL(new Blob([${JSON.stringify(source)}], { type: "text/javascript" })));
 }
 `,

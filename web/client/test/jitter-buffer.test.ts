@@ -148,7 +148,9 @@ describe("the mixer", () => {
 
   test("plays each slot at its gains, and none without", () => {
     expect(mix({})).toEqual({ left: 0, right: 0 });
-    expect(mix({ 1: [1, 0], 2: [1, 0.5] })).toEqual({ left: expect.closeTo(0.6), right: expect.closeTo(0.15) });
+    const { left, right } = mix({ 1: [1, 0], 2: [1, 0.5] });
+    expect(left).toBeCloseTo(0.6);
+    expect(right).toBeCloseTo(0.15);
   });
 
   test("does not clip", () => {

@@ -6,8 +6,10 @@ import { basename, join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
+import type { Rolldown } from "vite";
 import { accessToken, API_KEY, signToken } from "../src/access-token.ts";
 import { readExample } from "../src/example.ts";
+import { Firewall } from "../src/firewall.ts";
 import { expect, test, type PersonOptions } from "../src/fixtures.ts";
 import { expectToHear, expectToHearEachOther } from "../src/hearing.ts";
 import type { Person } from "../src/person.ts";
@@ -85,6 +87,36 @@ test("the package provides the element as a module and as a single file", async 
         return one;
       }),
     );
+    await expectToHearEachOther(...people);
+    await Promise.all(people.map(({ page }) => page.close()));
+  } finally {
+    await Promise.all([shop.stop(), own.stop()]);
+  }
+});
+
+test("a bundle that is a classic script has voice over a WebSocket", async ({ person }, info) => {
+  const folder = info.outputPath("package");
+  await mkdir(folder, { recursive: true });
+  await run("tar", ["-xzf", tarball], { cwd: folder });
+  const { build } = await import("vite");
+  const [bundle] = (await build({
+    configFile: false,
+    logLevel: "error",
+    build: { write: false, lib: { entry: `${folder}/package/element/index.js`, name: "hubbub", formats: ["iife"] } },
+  })) as Rolldown.RolldownOutput[];
+  await writeFile(`${folder}/bundle.js`, bundle!.output[0].code);
+  const shop = await Site.start(folder);
+  const own = await Server.start({ flags: [`--origin=${shop.origin}`, "--websocket-voice=first"] });
+  try {
+    const people = [await person("Ada", { origin: shop.origin }), await person("Ben", { origin: shop.origin })];
+    for (const one of people) {
+      one.watch.allow(new RegExp(`^request to another host: \\w+://${new URL(own.url).host}/`));
+      await Firewall.around(one.page, own);
+      const element = `<hubbub-room server="${own.url}" room="shop" name="${one.name}"></hubbub-room>`;
+      shop.pages.set("/", `<!doctype html><meta charset="utf-8">${element}<script src="/bundle.js"></script>`);
+      await one.page.goto(shop.origin);
+      await button(one, "Join").click();
+    }
     await expectToHearEachOther(...people);
     await Promise.all(people.map(({ page }) => page.close()));
   } finally {

@@ -133,6 +133,18 @@ test("a video call continues as voice", async ({ person, server }) => {
   await expect(ada.get("banner")).toContainText("Video is unavailable");
 });
 
+test("the connection test measures the WebSocket when nothing else works", async ({ person, room, server }) => {
+  const ada = await person("Ada");
+  await Firewall.around(ada.page, server);
+  await ada.enter(room);
+  await ada.get("settings").click();
+  await ada.get("settings-test").click();
+  await expect(ada.get("connection-test")).toContainText("Voice works over HTTPS", { timeout: 60_000 });
+  await expect(ada.get("test-fallback")).toHaveAttribute("data-result", "good");
+  await expect(ada.get("test-roundTrip")).toContainText(/\d ms/);
+  await expect(ada.get("test-loss")).toContainText(/\d %/);
+});
+
 test("a browser without WebCodecs is told why it has no voice", async ({ person, room, server }) => {
   const ada = await person("Ada");
   await Firewall.around(ada.page, server);

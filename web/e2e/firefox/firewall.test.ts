@@ -33,6 +33,7 @@ describe("with only TCP port 443 open", () => {
         `--acme-directory=${authority.directory}`,
         `--data=${authority.subfolder("data")}`,
         "--allow-guests",
+        "--websocket-voice=off", // it would hide a relay that does not work
       ],
     });
     browsers = await Promise.all([launchFirefox(authority.firefoxProfile), launchChromium(authority.chromiumHome)]);

@@ -55,6 +55,7 @@ it.each(firewalls)("time from Join to first audio; firewall: $name", async ({ na
       `--acme-directory=${authority.directory}`,
       `--data=${authority.subfolder("data")}`,
       "--allow-guests",
+      "--websocket-voice=off", // it would hide a relay that does not work
     ],
   });
   const room = `https://${DOMAIN}/r/tea`;

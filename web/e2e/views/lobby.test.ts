@@ -65,3 +65,12 @@ describe("--encrypted-rooms=off", () => {
     await expect(ben.get("join")).not.toBeEnabled();
   });
 });
+
+test("the voice bar says Connecting until media has connected", async ({ person, server }) => {
+  const ada = person("Ada");
+  await new House(server).settle(ada, "/r/tea");
+  ada.page.blocksWebRTC = true;
+  await ada.get("join-voice").click();
+  await expect(ada.get("room")).toHaveAttribute("data-media", "connecting");
+  await expect(ada.get("voice-bar")).toContainText("Connecting…");
+});

@@ -14,13 +14,14 @@
   const connection = useConnection();
   const t = $derived(language.t.test);
 
-  const steps: readonly TestStep[] = [
+  const allSteps: readonly TestStep[] = [
     "name",
     "certificate",
     "websocket",
     "udp",
     "tcp",
     "turn",
+    "fallback",
     "roundTrip",
     "loss",
     "clock",
@@ -28,18 +29,15 @@
   let found = $state.raw<ReadonlyMap<TestStep, TestFinding>>(new Map());
   let running = $state(false);
   const result = $derived(running ? "running" : verdict(found));
-  /** Whether voice can use a WebSocket where all other transports are closed. */
-  let hasFallback = $state(false);
+  const steps = $derived(allSteps.filter((step) => step !== "fallback" || found.has(step)));
+  const hasFallback = $derived(found.get("fallback")?.result === "good");
 
   async function run() {
     if (running) return;
     found = new Map();
     running = true;
     const client = connection.client ?? connection.open(name || t.visitor);
-    const testing = client.testConnection((finding) => {
-      found = new Map(found).set(finding.step, finding);
-      if (finding.step === "websocket") hasFallback = finding.voice === true;
-    });
+    const testing = client.testConnection((finding) => (found = new Map(found).set(finding.step, finding)));
     await connection.finish(testing);
     running = false;
   }

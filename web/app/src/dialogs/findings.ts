@@ -44,7 +44,7 @@ export function adviceFor(
 }
 
 function blocked(t: Messages, step: TestStep, side: TestFinding["side"], ports: string): string {
-  if (step === "websocket") return t.websocketBlocked;
+  if (step === "websocket" || step === "fallback") return t.websocketBlocked;
   if (step === "turn") return t.turnBlocked;
   const protocol = step === "udp" ? "UDP" : "TCP";
   return side === "network" ? t.networkBlocks(protocol, ports) : t.serverBlocks(protocol, ports);

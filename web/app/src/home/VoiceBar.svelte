@@ -26,8 +26,8 @@
   const warns = $derived(encryption === "failed" || (roomInfo.inCall && encryption === "off"));
   const connected = $derived(roomInfo.settings?.textOnly ? language.t.organize.textOnly : language.t.home.talkingIn);
   const away = $derived.by(() => {
-    if (transport.switching) return language.t.home.joining;
-    return transport.connection === "reconnecting" ? language.t.tile.reconnecting : "";
+    if (transport.interruption === "connecting") return language.t.home.joining;
+    return transport.interruption === "reconnecting" ? language.t.tile.reconnecting : "";
   });
   const label = $derived(silent ? t.unmute : t.mute);
   const leave = $derived(call ? language.t.call.hangUp : t.leave);

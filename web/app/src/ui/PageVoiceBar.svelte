@@ -19,8 +19,8 @@
   const label = $derived(silent ? t.controls.unmute : t.controls.mute);
   const hearing = $derived(voice.deafened ? t.controls.undeafen : t.controls.deafen);
   const warning = $derived.by(() => {
-    if (transport.switching) return t.call.connecting;
-    if (transport.connection === "reconnecting") return t.tile.reconnecting;
+    if (transport.interruption === "connecting") return t.call.connecting;
+    if (transport.interruption === "reconnecting") return t.tile.reconnecting;
     if (capture.recording) return t.recording.on;
     if (capture.broadcast) return t.broadcast.live;
     return capture.transcribing ? t.captions.transcribing : "";

@@ -1245,7 +1245,7 @@ export interface MadeBotResult {
 
 /** How clients reach a node's SFU. */
 export interface MediaStatus {
-  /** Open media connections, of any transport. */
+  /** Participants whose media has connected, by any transport. */
   readonly connections: number;
   /** Those among them that use a WebSocket, and so have no video. */
   readonly webSockets: number;

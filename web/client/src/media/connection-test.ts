@@ -1,7 +1,7 @@
 import { toHubbubError } from "../core/errors.js";
 import type { ConnectResult } from "../core/protocol.js";
 import { isLocal } from "../connection/url.js";
-import { probeTransport, type Transport, type ProbeResult } from "./transport-probe.js";
+import { probeTransport, probeWebSocket, type Transport, type ProbeResult } from "./transport-probe.js";
 import type { Method, Params, Result } from "../connection/rpc-types.js";
 
 /**
@@ -12,9 +12,11 @@ import type { Method, Params, Result } from "../connection/rpc-types.js";
  * - `clock`: skew between client and server
  * - `udp`, `tcp`: media over the server's media ports
  * - `turn`: media relayed over port 443, for restrictive firewalls
+ * - `fallback`: voice over a WebSocket. It is reported only if no other transport works and the server offers it
  * - `roundTrip`, `loss`: audio over the best working transport
  */
-export type TestStep = "name" | "certificate" | "websocket" | "clock" | "udp" | "tcp" | "turn" | "roundTrip" | "loss";
+export type TestStep =
+  "name" | "certificate" | "websocket" | "clock" | "udp" | "tcp" | "turn" | "fallback" | "roundTrip" | "loss";
 
 /** Where the problem must be fixed: this device, its network or the server. */
 export type TestSide = "you" | "network" | "server";
@@ -58,8 +60,6 @@ export interface TestFinding {
   readonly value?: number;
   /** The server ports that were tried. */
   readonly ports?: readonly number[];
-  /** For `websocket`: the server and this browser can also carry voice that way, if no other transport works. */
-  readonly voice?: boolean;
 }
 
 export interface TestedServer {
@@ -111,10 +111,9 @@ export async function testConnection(server: TestedServer, found: (finding: Test
     return skip("clock", "udp", "tcp", "turn", "roundTrip", "loss");
   }
   if (!reachable) reportReachable();
-  const voice = welcome.webSocketVoice !== undefined && typeof AudioEncoder !== "undefined";
-  found({ step: "websocket", result: "good", ...(voice && { voice }) });
+  found({ step: "websocket", result: "good" });
   found(await compareClocks(server));
-  await probeTransports(server, welcome.iceServers, found);
+  await probeTransports(server, welcome, found);
 }
 
 /** Any response proves that DNS, the port and the certificate work. */
@@ -160,7 +159,7 @@ async function compareClocks({ request }: TestedServer): Promise<TestFinding> {
 
 async function probeTransports(
   server: TestedServer,
-  relays: readonly RTCIceServer[],
+  { iceServers: relays, webSocketVoice }: ConnectResult,
   found: (finding: TestFinding) => void,
 ): Promise<void> {
   const echo = (offer: string) => withTimeout(TIMEOUT, server.request("echo", { offer }));
@@ -171,16 +170,19 @@ async function probeTransports(
   };
   // In parallel, because a blocked transport is only detected by timeout.
   const outcomes = await Promise.all([attempt("udp"), attempt("tcp"), ...(relays.length > 0 ? [attempt("turn")] : [])]);
-  const open = outcomes.find((outcome) => outcome.state === "open");
+  let open = outcomes.find((outcome) => outcome.state === "open");
   if (relays.length === 0) {
     const missed = outcomes.every((outcome) => outcome.state === "closed");
     found({ step: "turn", result: missed ? "bad" : "skipped", ...(missed && { problem: "missing", side: "server" }) });
   }
+  const fallback = !open && webSocketVoice ? await probeWebSocket(server.url, echo) : undefined;
+  if (fallback) found(toFinding("fallback", fallback));
+  if (fallback?.state === "open") open = fallback;
   found(measured("roundTrip", open?.roundTrip, MAX_ROUND_TRIP, "slow"));
   found(measured("loss", open?.loss, MAX_LOSS, "lossy"));
 }
 
-function toFinding(step: Transport, outcome: ProbeResult): TestFinding {
+function toFinding(step: Transport | "fallback", outcome: ProbeResult): TestFinding {
   switch (outcome.state) {
     case "open":
       return { step, result: "good", value: outcome.after };

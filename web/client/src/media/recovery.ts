@@ -135,6 +135,10 @@ export class Recovery {
         if (!peer.everConnected) this.#handlers.transports.failed(peer);
         void this.run({ replace: !peer.everConnected });
         break;
+      case "new":
+      case "connecting":
+      case "closed":
+        break;
     }
   }
 

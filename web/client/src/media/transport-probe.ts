@@ -1,5 +1,7 @@
+import type { Connection } from "./connection.js";
+import { loadSocket } from "./load-socket.js";
 import { Peer } from "./peer.js";
-import { assess, readCounters } from "./quality.js";
+import { assess } from "./quality.js";
 import type { EchoResult } from "../core/protocol.js";
 import { sleep } from "../core/sleep.js";
 import { Tone } from "./tone.js";
@@ -65,12 +67,42 @@ export async function probeTransport(
   }
 }
 
-async function measure(peer: Peer, tone: Tone): Promise<{ roundTrip: number | undefined; loss: number | undefined }> {
+/** The same for voice over a WebSocket to the signaling URL. Undefined if this browser cannot carry it. */
+export async function probeWebSocket(
+  url: string,
+  echo: (offer: string) => Promise<EchoResult>,
+): Promise<ProbeResult | undefined> {
+  const socket = await loadSocket().catch(() => undefined);
+  if (!socket || !(await socket.isSupported().catch(() => false))) return undefined;
+  const ignore = () => undefined;
+  const peer = new socket.SocketPeer({ url, slots: 1, cipher: undefined, changed: ignore, unusable: ignore });
+  const tone = new Tone();
+  try {
+    const began = performance.now();
+    await peer.negotiate(({ offer }) => echo(offer));
+    await peer.settled(CONNECT_TIMEOUT);
+    const after = Math.round(performance.now() - began);
+    peer.play({ deafened: true, speaker: "" }, ignore); // its worklet also captures the tone
+    const measured = peer.everConnected ? await measure(peer, tone) : undefined;
+    const isOpen = measured !== undefined && peer.state === "connected";
+    return isOpen ? { state: "open", after, ...measured } : { state: "closed", ports: [], reached: [] };
+  } catch {
+    return { state: "refused" };
+  } finally {
+    tone.close();
+    peer.close();
+  }
+}
+
+async function measure(
+  peer: Connection,
+  tone: Tone,
+): Promise<{ roundTrip: number | undefined; loss: number | undefined }> {
   await peer.send("microphone", tone.track);
   await sleep(WARM_UP);
-  const before = readCounters(await peer.stats());
+  const before = await peer.counters(undefined);
   await sleep(MEASURE_DURATION);
-  const after = readCounters(await peer.stats(), before);
+  const after = await peer.counters(before);
   const { roundTrip, loss } = assess(before, after, { connected: true, signalling: undefined, shown: new Set() });
   return { roundTrip, loss };
 }

@@ -65,8 +65,8 @@ class FakeCodec {
 
   constructor(private readonly init: { output: (chunk: object) => void }) {}
 
-  static async isConfigSupported(): Promise<{ supported: boolean }> {
-    return { supported: true };
+  static isConfigSupported(): Promise<{ supported: boolean }> {
+    return Promise.resolve({ supported: true });
   }
 
   configure(): void {

@@ -16,13 +16,10 @@ class SuspendedContext extends EventTarget {
 }
 
 /** Adds capture devices and WebRTC. The real server accepts the offers, but no packet is sent or played. */
-export function installDevices(window: DOMWindow, mediaDevices: FakeDevices): void {
+export function installDevices(window: DOMWindow, mediaDevices: FakeDevices, blocksWebRTC: () => boolean): void {
   class Connection extends ModelConnection {
     constructor() {
-      super(
-        (work) => window.setTimeout(work),
-        () => false,
-      );
+      super((work) => window.setTimeout(work), blocksWebRTC);
     }
   }
   Object.assign(window, {

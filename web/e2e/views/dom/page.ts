@@ -53,6 +53,9 @@ export class Page extends Locator {
     localStorage: {},
     sessionStorage: {},
   };
+  /** Properties of `navigator` at the next load, such as a phone's user agent. */
+  navigator: Record<string, unknown> = {};
+  blocksWebRTC = false;
   readonly #options: PageOptions;
   #load: Load | undefined;
 
@@ -95,13 +98,14 @@ export class Page extends Locator {
     const user = userEvent.setup({ document: window.document, pointerEventsCheck: 0 });
     this.#load = { window, user, unload: new AbortController() };
     for (const storage of STORAGES) Object.assign(window[storage], this.stored[storage]);
-    Object.defineProperty(window.navigator, "languages", { value: [locale] });
+    for (const [name, value] of Object.entries({ languages: [locale], ...this.navigator }))
+      Object.defineProperty(window.navigator, name, { value });
     Object.assign(window, { Headers, TextDecoder, TextEncoder, structuredClone });
     Object.assign(window.crypto, { subtle: crypto.subtle });
     endTimersOnUnload(window, this.#load.unload.signal);
     installLayout(window);
     installTopLayer(window);
-    installDevices(window, this.devices);
+    installDevices(window, this.devices, () => this.blocksWebRTC);
     this.network.install(window, this.#load.unload.signal);
     app.runInContext(dom.getInternalVMContext());
   }

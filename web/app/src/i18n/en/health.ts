@@ -74,7 +74,7 @@ export const health = {
     webSockets: (n: number, all: number) =>
       `${n} of ${plural(all, "voice connection", "voice connections")} use HTTPS instead of WebRTC, and have no video.`,
     openPorts: (ports: string) =>
-      `Nobody has reached the media ports from the internet. For video, open UDP and TCP ${ports} in the firewall, and forward them in the router.`,
+      `Nobody has reached the media ports from the internet. For video, open UDP and TCP ${ports} in the firewall, and forward them in the router. Behind a tunnel or proxy, also set --media-ip to the server’s own public address or host name.`,
     portsOpen: "Other users reach the media ports, so these users’ networks block them.",
     split: "The nodes use different databases or buckets, so users see different data. Compare their settings.",
     dataId: (id: string) => `data ID ${id}`,

@@ -37,7 +37,8 @@ export const test = {
     clock: "Device clock",
     udp: "Voice over UDP (best)",
     tcp: "Voice over TCP",
-    turn: "Voice over port 443 (strict networks)",
+    turn: "TURN relay (strict networks)",
+    fallback: "Voice over HTTPS (no video)",
     roundTrip: "Ping",
     loss: "Packet loss",
   },
@@ -54,7 +55,7 @@ export const test = {
     unsupported:
       "This browser doesn’t support voice. Use the latest Chrome, Edge, Firefox or Safari, without extensions that block WebRTC.",
     missing:
-      "It has no TURN relay for strict firewalls. The server admin can enable one with --domain or --turn-listen.",
+      "It has no TURN relay for strict firewalls. The server admin can enable one with --turn-listen, or with --domain if no proxy is in front.",
     wrong: "Set your device’s clock automatically, or invites may expire too early or too late.",
     slow: "High latency can delay voices. Try turning off your VPN or switching networks.",
     lossy: "Audio may cut out. Try a wired connection instead of Wi-Fi.",

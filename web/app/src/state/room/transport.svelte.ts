@@ -64,6 +64,13 @@ export class Transport {
     ];
   }
 
+  /** Why no audio can flow right now. */
+  get interruption(): "connecting" | "reconnecting" | undefined {
+    if (this.switching) return "connecting";
+    if (this.connection === "reconnecting" || this.media === "disconnected") return "reconnecting";
+    return this.media === "connecting" || this.media === "failed" ? "connecting" : undefined;
+  }
+
   get qualityScore(): QualityScore | undefined {
     return this.quality?.score;
   }

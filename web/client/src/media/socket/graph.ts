@@ -38,7 +38,11 @@ export class Graph {
     this.#handlers = handlers;
     this.output = graphOutput(this.#context, speaker, handlers.changed);
     this.#context.onstatechange = handlers.changed;
-    this.#start().catch(() => this.#closed || handlers.failed());
+    this.#start().catch((cause: unknown) => {
+      if (this.#closed) return;
+      console.warn("The audio worklet for voice over a WebSocket did not load.", cause);
+      handlers.failed();
+    });
   }
 
   /** False before the first user gesture, and during a phone call on iOS. */

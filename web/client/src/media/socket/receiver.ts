@@ -56,8 +56,8 @@ export class Receiver implements AudioReceiver {
     return [];
   }
 
-  async getStats(): Promise<RTCStatsReport> {
-    return new Map();
+  getStats(): Promise<RTCStatsReport> {
+    return Promise.resolve(new Map());
   }
 
   close(): void {

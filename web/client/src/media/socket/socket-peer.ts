@@ -73,11 +73,15 @@ export class SocketPeer implements Connection {
     return this.#everConnected;
   }
 
-  async offer(): Promise<Offer> {
-    return writeOffer(this.#id, this.#options.slots, this.music);
+  offer(): Promise<Offer> {
+    return Promise.resolve(writeOffer(this.#id, this.#options.slots, this.music));
   }
 
-  async accept(answer: string): Promise<void> {
+  accept(answer: string): Promise<void> {
+    return new Promise((resolve) => resolve(this.#accept(answer)));
+  }
+
+  #accept(answer: string): void {
     const { ticket, slots } = readAnswer(answer);
     if (this.state === "closed") return;
     this.#senders.microphone.music = this.music;
@@ -101,14 +105,16 @@ export class SocketPeer implements Connection {
     }
   }
 
-  async limitAudioBitrate(quality: number): Promise<void> {
+  limitAudioBitrate(quality: number): Promise<void> {
     for (const input of INPUTS) this.#senders[input].quality = quality;
+    return Promise.resolve();
   }
 
-  async send(source: Source, track: MediaStreamTrack | null): Promise<void> {
-    if (source === "camera" || source === "screen" || this.state === "closed") return;
+  send(source: Source, track: MediaStreamTrack | null): Promise<void> {
+    if (source === "camera" || source === "screen" || this.state === "closed") return Promise.resolve();
     this.#senders[source].setTrack(track);
     this.#player?.capture(source, track);
+    return Promise.resolve();
   }
 
   setReceiving(receiving: boolean): void {
@@ -144,13 +150,13 @@ export class SocketPeer implements Connection {
     });
   }
 
-  async counters(): Promise<Counters> {
+  counters(): Promise<Counters> {
     const { sent, dropped } = this.#uplink;
     const { played, concealed } = this.#playout;
     const { roundTrip } = this.#channel;
     const receivers = [...this.receivers.values()];
     this.#uplink = { sent: 0, dropped: 0 };
-    return {
+    return Promise.resolve({
       received: receivers.reduce((sum, { received }) => sum + received, 0),
       lost: receivers.reduce((sum, { lost }) => sum + lost, 0),
       samples: played,
@@ -160,7 +166,7 @@ export class SocketPeer implements Connection {
       reportUp: undefined,
       roundTrip: roundTrip === undefined ? undefined : roundTrip / 1_000,
       videos: new Map(),
-    };
+    });
   }
 
   close(): void {
