@@ -12,6 +12,7 @@ import (
 	"hubbub/internal/storage/behind"
 	"hubbub/internal/task"
 	"hubbub/service/admin/audit"
+	"hubbub/sfu/transport/ws"
 	"hubbub/signaling"
 )
 
@@ -93,11 +94,19 @@ func newEndpoint(b *base, rooms roomArea) *signaling.Server {
 		Tracer:      b.cfg.Tracer,
 		Logger:      b.log,
 
-		WebSockets:       b.cfg.SFU.WebSockets(),
+		WebSockets:       b.webSockets(),
 		WebSocketFirst:   b.cfg.WebSocketFirst,
 		NoEncryptedRooms: b.cfg.NoEncryptedRooms,
 	})
 	b.back.sessions.set(endpoint.Sessions())
 	b.reloaded.subscribe(func(to Changes) { endpoint.SetOrigins(to.Origins) })
 	return endpoint
+}
+
+// webSockets returns nil if voice over a WebSocket is off, and for [Offline], which has no SFU.
+func (b *base) webSockets() *ws.Listener {
+	if b.cfg.SFU == nil {
+		return nil
+	}
+	return b.cfg.SFU.WebSockets()
 }

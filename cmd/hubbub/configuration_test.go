@@ -82,7 +82,7 @@ func TestWrongConfigurationExits78(t *testing.T) {
 		{"a cluster key that is not base64", list("HUBBUB_CLUSTER_KEY=!"), "", nil, list("--cluster-key", "HUBBUB_CLUSTER_KEY")},
 		{"join without cluster mode", nil, "", list("--cluster-join=a:1"), list("--cluster-join", "--cluster-listen")},
 		{"no Redis URL", nil, "", list("--redis=localhost"), list("--redis")},
-		{"no media address", nil, "", list("--media-ip=example.org"), list("--media-ip")},
+		{"no media address", nil, "", list("--media-ip=192.0.2.256"), list("--media-ip")},
 		{"an unspecified media address", nil, "", list("--media-ip=0.0.0.0"), list("--media-ip")},
 		{"media port too high", nil, "", list("--media-port=65536"), list("--media-port")},
 		{"media port too high for the workers", nil, "", list("--media-port=65535", "--lanes=2"), list("--media-port")},

@@ -35,6 +35,7 @@ test("only the listed files use the network", () => {
     // Fixed addresses.
     "client/src/element/origin.ts": 2,
     "client/src/media/connection-test.ts": 1,
+    "client/src/media/socket/channel.ts": 1,
     "app/src/auto-reload.ts": 1,
     "app/src/audio/noise/model.ts": 1,
     "app/src/dialogs/RemoteControl.svelte": 1,

@@ -7,7 +7,7 @@ import type { Link } from "./connection/link.js";
 import type { Answered } from "./media/media.js";
 import { Mute } from "./media/mute.js";
 import type { RoomEvents } from "./media/room-options.js";
-import type { Connection } from "./media/connection.js";
+import type { Connection } from "./media/transport/connection.js";
 import type { JoinMedia } from "./media/media-handlers.js";
 import type { JoinResult, KeyChange, LeaveReason, Participant } from "./core/protocol.js";
 import { Roster } from "./roster.js";

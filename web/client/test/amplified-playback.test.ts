@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import type { Listening } from "../src/media/listening.js";
+import type { Listening } from "../src/media/transport/listening.js";
 import { Playback } from "../src/media/playback.js";
 import { fakeBrowser, FakeAudio, FakeReceiver } from "./fakes/browser.js";
 

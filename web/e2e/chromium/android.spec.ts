@@ -1,6 +1,8 @@
+import { API_KEY, signToken } from "../src/access-token.ts";
 import { DESKTOP_USER_AGENT } from "../src/android.ts";
 import { expect, test } from "../src/fixtures.ts";
 import { expectToHear, expectToHearEachOther } from "../src/hearing.ts";
+import { newRoomKey } from "../src/room-key.ts";
 
 test("a locked phone keeps hearing, and both sides learn that it is not heard", async ({ person, phone, room }) => {
   const android = await phone();
@@ -53,4 +55,21 @@ test("on a computer silence is no alarm, and a page that was frozen resumes and 
   await expect(ada.page.getByText("Your browser paused Hubbub in the background").first()).toBeAttached();
   await ben.talk(true);
   await expectToHear(ada, [ben.tone]);
+});
+
+test.describe("inside another app", () => {
+  test.use({ serverOptions: { flags: [`--api-key=${API_KEY.id}:${API_KEY.secret}`] } });
+
+  test("the address of an encrypted room keeps its invite for Open in browser", async ({ person, room, server }) => {
+    const invite = signToken({ hubbub: { room, role: "speaker" } });
+    const gus = await person("Gus");
+    await gus.page.addInitScript(() =>
+      Object.defineProperty(navigator, "userAgent", { value: "Mozilla/5.0 (Linux; Android 10) MicroMessenger/8.0" }),
+    );
+    await gus.page.goto(`${server.url}/r/${room}#k=${newRoomKey()}&token=${invite}`);
+    await gus.get("lobby-name").fill(gus.name);
+    await gus.get("join").click();
+    await expect(gus.get("room")).toHaveAttribute("data-state", "connected");
+    expect(gus.page.url()).toContain(invite);
+  });
 });

@@ -16,7 +16,7 @@ export interface Mutation {
 const ADAPTATIONS: readonly Mutation[] = [
   { file: "socket/graph.ts", text: "new AudioContext(", by: "new VoiceContext(" },
   { file: "media/transports.ts", text: "FALLBACK_DELAY = 3_000", by: "FALLBACK_DELAY = 20" },
-  { file: "media/media.ts", text: "DISCONNECTED_GRACE = 500", by: "DISCONNECTED_GRACE = 5" },
+  { file: "media/recovery.ts", text: "DISCONNECTED_GRACE = 500", by: "DISCONNECTED_GRACE = 5" },
 ];
 
 /** Compiles the app's state, the element's, the hooks and the library for a browser, as one script that defines `openPage`. */

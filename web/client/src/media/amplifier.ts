@@ -1,4 +1,4 @@
-import { graphOutput, type GraphOutput } from "./graph-output.js";
+import { graphOutput, type GraphOutput } from "./transport/graph-output.js";
 
 interface Amplified {
   readonly source: MediaStreamAudioSourceNode;

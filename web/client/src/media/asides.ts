@@ -1,7 +1,7 @@
 import { Emitter } from "../core/emitter.js";
 import { HubbubError, toHubbubError } from "../core/errors.js";
-import type { Connection, Player } from "./connection.js";
-import type { Listening } from "./listening.js";
+import type { Connection, Player } from "./transport/connection.js";
+import type { Listening } from "./transport/listening.js";
 import { Peer } from "./peer.js";
 import { FALLBACK_DELAY, Transports } from "./transports.js";
 import type { Aside as AsideState, AsidePerson, User } from "../core/protocol.js";

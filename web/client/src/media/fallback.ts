@@ -1,4 +1,4 @@
-import type { Connection, Offer } from "./connection.js";
+import type { Connection, Offer } from "./transport/connection.js";
 import type { Peer } from "./peer.js";
 import { FALLBACK_DELAY, type Transports } from "./transports.js";
 

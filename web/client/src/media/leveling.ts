@@ -1,5 +1,5 @@
 import type { Participant } from "../core/protocol.js";
-import { isVolumeLocked } from "./audio-element.js";
+import { isVolumeLocked } from "./transport/audio-element.js";
 import { canBoostWithoutEcho, Leveler } from "./leveler.js";
 import type { LevelingOptions } from "./room-options.js";
 

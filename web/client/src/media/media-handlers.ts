@@ -1,6 +1,6 @@
 /** What `Media` exchanges with its room. */
 import type { NegotiateResult, Slot } from "../core/protocol.js";
-import type { AudioReceiver, Connection, Offer } from "./connection.js";
+import type { AudioReceiver, Connection, Offer } from "./transport/connection.js";
 import type { MediaProblem, MediaState } from "./room-options.js";
 import type { Transports } from "./transports.js";
 

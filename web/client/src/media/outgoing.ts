@@ -1,6 +1,6 @@
 import type { Source } from "../core/protocol.js";
 import { Gate } from "../encryption/gate.js";
-import type { Connection } from "./connection.js";
+import type { Connection } from "./transport/connection.js";
 
 const SOURCES: readonly Source[] = ["microphone", "camera", "screen", "screen_audio"];
 

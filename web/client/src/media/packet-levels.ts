@@ -1,4 +1,4 @@
-import type { AudioReceiver } from "./connection.js";
+import type { AudioReceiver } from "./transport/connection.js";
 import { toDecibels } from "./levels.js";
 import { findEntry, numberOf } from "./stats.js";
 

@@ -1,8 +1,8 @@
 import { preferOpus } from "./codecs.js";
-import type { Connection, Offer, Player } from "./connection.js";
+import type { Connection, Offer, Player } from "./transport/connection.js";
 import type { Drain } from "./drain.js";
 import { separateStreams } from "./lip-sync.js";
-import type { Listening } from "./listening.js";
+import type { Listening } from "./transport/listening.js";
 import { announceMusic, requestStereo, limitTo } from "./opus.js";
 import { Playback } from "./playback.js";
 import { readCounters, type Counters } from "./quality.js";

@@ -1,8 +1,8 @@
 import { Amplifier } from "./amplifier.js";
-import type { Player } from "./connection.js";
-import { GESTURES, levelOf, routeTo, type Listening } from "./listening.js";
+import type { Player } from "./transport/connection.js";
+import { GESTURES, levelOf, routeTo, type Listening } from "./transport/listening.js";
 import { isIOS } from "./platform.js";
-import { isVolumeLocked, keepInDocument, prepareElements, takeElement } from "./audio-element.js";
+import { isVolumeLocked, keepInDocument, prepareElements, takeElement } from "./transport/audio-element.js";
 
 /** Plays a connection's slots, one `<audio>` element each. Web Audio is used only for what an element cannot do. */
 export class Playback implements Player {

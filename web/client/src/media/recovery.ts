@@ -1,6 +1,6 @@
 import type { Hint } from "../connection/environment.js";
 import { isSignalingDown, reach, whileReaching } from "../connection/reach.js";
-import type { Connection } from "./connection.js";
+import type { Connection } from "./transport/connection.js";
 import { Fallback } from "./fallback.js";
 import type { Answered, MediaHandlers, Prepared } from "./media-handlers.js";
 import { Monitor } from "./monitor.js";

@@ -3,6 +3,7 @@ import type { BroadcastStatus, LeaveReason, Message, Participant, RunningRecordi
 import type { EncryptionOptions, EncryptionStatus } from "../encryption/options.js";
 import type { CameraError } from "./camera.js";
 import type { MicrophoneError } from "./microphone.js";
+import type { VideoQuality } from "./transport/counters.js";
 
 export interface JoinOptions extends EncryptionOptions {
   /**
@@ -69,18 +70,7 @@ export type WebSocketVoice = "unused" | "active" | "unsupported";
 
 export type QualityScore = "good" | "fair" | "poor" | "lost";
 
-/**
- * A video that is received, over the last two seconds (webrtc-stats: `frameWidth`, `frameHeight`,
- * `framesPerSecond`, `freezeCount`).
- */
-export interface VideoQuality {
-  /** Pixels, as sent, which may be fewer than were captured. */
-  readonly width: number;
-  readonly height: number;
-  readonly framesPerSecond: number;
-  /** Number of freezes in the interval. */
-  readonly freezes: number;
-}
+export type { VideoQuality };
 
 /**
  * Connection statistics for the last two seconds, or eight while a good connection without video is silent or its page

@@ -1,4 +1,4 @@
-import type { AudioReceiver } from "./connection.js";
+import type { AudioReceiver } from "./transport/connection.js";
 import { LevelFollower, SpeakingDetector, toLoudness } from "./levels.js";
 import { PacketLevels } from "./packet-levels.js";
 

@@ -1,4 +1,4 @@
-import type { Connection } from "./connection.js";
+import type { Connection } from "./transport/connection.js";
 import { loadSocket } from "./load-socket.js";
 import { Peer } from "./peer.js";
 import { assess } from "./quality.js";

@@ -1,6 +1,6 @@
 import type { Session } from "../connection/session.js";
 import type { ConnectionCipher } from "../encryption/frames/frame-worker.js";
-import type { Connection } from "./connection.js";
+import type { Connection } from "./transport/connection.js";
 import { loadSocket } from "./load-socket.js";
 import { Peer } from "./peer.js";
 

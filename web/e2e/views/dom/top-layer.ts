@@ -49,7 +49,8 @@ export function installTopLayer(window: DOMWindow): void {
   HTMLElement.prototype.hidePopover = function () {
     if (!opened.delete(this)) return;
     this.removeAttribute("data-popover-open");
-    queue(this, Object.assign(new Event("toggle"), { newState: "closed" }));
+    // Removing a popover hides it without events (HTML Standard, "HTML element removing steps").
+    if (this.isConnected) queue(this, Object.assign(new Event("toggle"), { newState: "closed" }));
   };
 
   function requestClose(): void {

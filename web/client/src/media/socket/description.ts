@@ -1,5 +1,5 @@
 /** The SDP of a media WebSocket: see docs/protocol/websocket-voice.md. */
-import type { Offer } from "../connection.js";
+import type { Offer } from "../transport/connection.js";
 import { LEVEL_ID, PAYLOAD_TYPE } from "./rtp.js";
 import type { Input } from "./worklet-messages.js";
 

@@ -1,4 +1,4 @@
-import { graphOutput, type GraphOutput } from "../graph-output.js";
+import { graphOutput, type GraphOutput } from "../transport/graph-output.js";
 import { RATE } from "./playout/audio.js";
 import type { PlayoutCounters } from "./playout/jitter-buffer.js";
 import {

@@ -1,5 +1,5 @@
-import type { Player } from "../connection.js";
-import { GESTURES, levelOf, routeTo, type Listening } from "../listening.js";
+import type { Player } from "../transport/connection.js";
+import { GESTURES, levelOf, routeTo, type Listening } from "../transport/listening.js";
 import { Graph, type GraphHandlers } from "./graph.js";
 import type { Frame } from "./playout/audio.js";
 import type { Gains } from "./playout/mixer.js";

@@ -1,5 +1,5 @@
 import type { ConnectionCipher } from "../../encryption/frames/frame-worker.js";
-import type { AudioReceiver } from "../connection.js";
+import type { AudioReceiver } from "../transport/connection.js";
 import { CipherStage } from "./cipher-stage.js";
 import { RATE, type Frame } from "./playout/audio.js";
 import type { Packet } from "./rtp.js";

@@ -2,9 +2,9 @@
 import type { Slot, Source } from "../../core/protocol.js";
 import type { Bytes } from "../../encryption/crypto/bytes.js";
 import type { ConnectionCipher } from "../../encryption/frames/frame-worker.js";
-import type { Connection, Offer, Player } from "../connection.js";
-import type { Listening } from "../listening.js";
-import type { Counters } from "../quality.js";
+import type { Connection, Offer, Player } from "../transport/connection.js";
+import type { Listening } from "../transport/listening.js";
+import type { Counters } from "../transport/counters.js";
 import { Channel } from "./channel.js";
 import { readAnswer, writeOffer } from "./description.js";
 import { SocketPlayer } from "./player.js";

@@ -1,8 +1,8 @@
 /** What a room or a voice whisper needs of a transport. `Peer` has WebRTC, and `SocketPeer` a WebSocket. */
-import type { Slot, Source } from "../core/protocol.js";
-import type { ConnectionCipher } from "../encryption/frames/frame-worker.js";
+import type { Slot, Source } from "../../core/protocol.js";
+import type { ConnectionCipher } from "../../encryption/frames/frame-worker.js";
 import type { Listening } from "./listening.js";
-import type { Counters } from "./quality.js";
+import type { Counters } from "./counters.js";
 
 /** The offer params of `join` and `negotiate`. */
 export interface Offer {
