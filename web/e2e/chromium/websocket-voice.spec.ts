@@ -87,6 +87,8 @@ test.describe("with --websocket-voice=first", () => {
       for (const { page } of [ada, ben]) await Firewall.around(page, server);
       await ada.enter(room, "talk", key);
       await ben.enter(room, "muted", key);
+      // A browser without WebCodecs starts with WebRTC.
+      await cleo.page.evaluate(() => Reflect.deleteProperty(window, "AudioEncoder"));
       await cleo.talk(false);
       await cleo.join(room, { slots: 2, ...(key && { key }) });
       await Promise.all([expectToHear(ben, [ada.tone]), expectToHear(cleo, [ada.tone])]);
