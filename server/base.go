@@ -12,8 +12,8 @@ import (
 	"hubbub/internal/storage/behind"
 	"hubbub/internal/task"
 	"hubbub/service/admin/audit"
-	"hubbub/sfu/transport/ws"
 	"hubbub/signaling"
+	"hubbub/signaling/mediasocket"
 )
 
 // base is the infrastructure that all areas share, and collects their modules.
@@ -94,7 +94,7 @@ func newEndpoint(b *base, rooms roomArea) *signaling.Server {
 		Tracer:      b.cfg.Tracer,
 		Logger:      b.log,
 
-		WebSockets:       b.webSockets(),
+		MediaSockets:     b.mediaSockets(),
 		WebSocketFirst:   b.cfg.WebSocketFirst,
 		NoEncryptedRooms: b.cfg.NoEncryptedRooms,
 	})
@@ -103,10 +103,10 @@ func newEndpoint(b *base, rooms roomArea) *signaling.Server {
 	return endpoint
 }
 
-// webSockets returns nil if voice over a WebSocket is off, and for [Offline], which has no SFU.
-func (b *base) webSockets() *ws.Listener {
-	if b.cfg.SFU == nil {
+// mediaSockets returns nil if voice over a WebSocket is off, and for [Offline], which has no SFU.
+func (b *base) mediaSockets() signaling.MediaSockets {
+	if b.cfg.SFU == nil || b.cfg.SFU.WebSockets() == nil {
 		return nil
 	}
-	return b.cfg.SFU.WebSockets()
+	return mediasocket.New(b.cfg.Nodes, b.cfg.SFU.WebSockets())
 }

@@ -95,7 +95,6 @@ type Catalog interface {
 // Cluster is the other nodes, where clients may resume their sessions.
 type Cluster interface {
 	rpc.Peers
-	rpc.Streams
 	// HasDeparted reports whether a process left or lost its last link within the given time.
 	HasDeparted(p node.Process, within time.Duration) bool
 	// LastPause returns the latest pause of this process. It does not block.

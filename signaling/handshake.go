@@ -20,7 +20,6 @@ import (
 	"hubbub/internal/cors"
 	"hubbub/internal/quota"
 	"hubbub/internal/task"
-	"hubbub/sfu/transport/ws"
 )
 
 const (
@@ -142,8 +141,8 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	go func() {
 		defer s.finish()
 		defer s.connLimiter.leave(quotaNetwork)
-		if conn.Subprotocol() == ws.Subprotocol {
-			s.cfg.Guard.Run(func() { s.media.Serve(s.mediaCtx, conn, quotaNetwork) })
+		if media := s.cfg.MediaSockets; media != nil && conn.Subprotocol() == media.Subprotocol() {
+			s.cfg.Guard.Run(func() { media.Serve(s.mediaCtx, conn, quotaNetwork) })
 			return
 		}
 		task.GrowStack() // joining a room needs a deep stack

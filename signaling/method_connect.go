@@ -162,7 +162,7 @@ func (s *Server) ICEServers(user string) []turn.ICEServer {
 // webSocketVoice returns the value of [objects.Session.WebSocketVoice].
 func (s *Server) webSocketVoice() string {
 	switch {
-	case s.media == nil:
+	case s.cfg.MediaSockets == nil:
 		return ""
 	case s.cfg.WebSocketFirst:
 		return "first"

@@ -31,15 +31,13 @@ import (
 	"hubbub/internal/task"
 	"hubbub/internal/tracing"
 	"hubbub/room/live"
-	"hubbub/sfu/transport/ws"
 	"hubbub/sfu/turn"
-	"hubbub/signaling/mediasocket"
 )
 
 // Subprotocol is the WebSocket subprotocol of this version of the protocol.
 const Subprotocol = "hubbub.v1"
 
-// Config is what a Server needs. Only Presence, ICEServers, WebSockets and Tracer may be nil.
+// Config is what a Server needs. Only Presence, ICEServers, MediaSockets and Tracer may be nil.
 type Config struct {
 	Nodes    Cluster
 	Hub      *online.Hub
@@ -52,8 +50,8 @@ type Config struct {
 	KeyRejected func(from netip.Addr)
 	// ICEServers returns the TURN servers and credentials for a user.
 	ICEServers func(user string) []turn.ICEServer
-	// WebSockets admits voice over a WebSocket. With WebSocketFirst, clients are told to start with it.
-	WebSockets     *ws.Listener
+	// MediaSockets admits voice over a WebSocket. With WebSocketFirst, clients are told to start with it.
+	MediaSockets   MediaSockets
 	WebSocketFirst bool
 
 	Origins    []string // allowed in addition to the server's own; see [cors.Match]
@@ -87,8 +85,7 @@ type Server struct {
 	methods  map[string]caller.Method // by name
 	hooks    hooks
 
-	media       *mediasocket.Endpoint // nil without Config.WebSockets
-	mediaCtx    context.Context       // of its WebSockets
+	mediaCtx    context.Context // of Config.MediaSockets
 	closeMedia  context.CancelFunc
 	upgrader    websocket.Upgrader
 	connLimiter *connLimiter
@@ -134,9 +131,8 @@ func New(ctx context.Context, cfg Config) *Server {
 	s.metrics = newMetrics(s)
 	s.upgrader = newUpgrader(s.allowsOrigin)
 	s.mediaCtx, s.closeMedia = context.WithCancel(ctx)
-	if cfg.WebSockets != nil {
-		s.media = mediasocket.New(cfg.Nodes, cfg.WebSockets)
-		s.upgrader.Subprotocols = append(s.upgrader.Subprotocols, ws.Subprotocol)
+	if cfg.MediaSockets != nil {
+		s.upgrader.Subprotocols = append(s.upgrader.Subprotocols, cfg.MediaSockets.Subprotocol())
 	}
 	return s
 }

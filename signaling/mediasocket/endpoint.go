@@ -56,6 +56,9 @@ func New(nodes Cluster, listener *ws.Listener) *Endpoint {
 	return e
 }
 
+// Subprotocol returns the one that a media WebSocket asks for.
+func (*Endpoint) Subprotocol() string { return ws.Subprotocol }
+
 // Serve runs a WebSocket from a client's network until it, its media connection or ctx ends.
 func (e *Endpoint) Serve(ctx context.Context, conn *websocket.Conn, network netip.Prefix) {
 	socket := ws.NewSocket(conn)
