@@ -1,4 +1,4 @@
-import { API_KEY, signToken } from "../src/access-token.ts";
+import { accessToken, API_KEY } from "../src/access-token.ts";
 import { DESKTOP_USER_AGENT } from "../src/android.ts";
 import { expect, test } from "../src/fixtures.ts";
 import { expectToHear, expectToHearEachOther } from "../src/hearing.ts";
@@ -60,16 +60,19 @@ test("on a computer silence is no alarm, and a page that was frozen resumes and 
 test.describe("inside another app", () => {
   test.use({ serverOptions: { flags: [`--api-key=${API_KEY.id}:${API_KEY.secret}`] } });
 
-  test("the address of an encrypted room keeps its invite for Open in browser", async ({ person, room, server }) => {
-    const invite = signToken({ hubbub: { room, role: "speaker" } });
-    const gus = await person("Gus");
+  test("an encrypted room's address keeps its invite for Open in browser", async ({ person, room }) => {
+    const [ada, gus] = [await person("Ada", { token: accessToken("ada", "Ada", "host") }), await person("Gus")];
+    await ada.enter(room, "muted", newRoomKey());
+    await ada.get("copy-link").click();
+    await expect(ada.get("invite-link")).toHaveValue(/token=/);
+    const link = await ada.get("invite-link").inputValue();
     await gus.page.addInitScript(() =>
       Object.defineProperty(navigator, "userAgent", { value: "Mozilla/5.0 (Linux; Android 10) MicroMessenger/8.0" }),
     );
-    await gus.page.goto(`${server.url}/r/${room}#k=${newRoomKey()}&token=${invite}`);
+    await gus.page.goto(link);
     await gus.get("lobby-name").fill(gus.name);
     await gus.get("join").click();
     await expect(gus.get("room")).toHaveAttribute("data-state", "connected");
-    expect(gus.page.url()).toContain(invite);
+    expect(new URL(gus.page.url()).hash).toBe(new URL(link).hash);
   });
 });

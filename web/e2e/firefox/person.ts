@@ -38,6 +38,8 @@ export function launchChromium(home?: string): Promise<Browser> {
 export class Person {
   /** Console errors and uncaught exceptions. */
   readonly problems: string[] = [];
+  /** Page errors that the test causes on purpose. */
+  expected: RegExp | undefined;
 
   private constructor(
     readonly page: Page,

@@ -56,7 +56,9 @@ export function setStage(): Stage {
       console.log(`--- server\n${server.log}`);
     }
     await Promise.all(leaving.map((person) => person.leave()));
-    expect(leaving.flatMap((person) => person.problems)).toEqual([]);
+    expect(leaving.flatMap(({ problems, expected }) => problems.filter((problem) => !expected?.test(problem)))).toEqual(
+      [],
+    );
   });
 
   async function meet(kinds: ("firefox" | "chromium")[], fragment = "", script = SLOW_DISPLAY): Promise<Person[]> {

@@ -45,6 +45,7 @@ describe("Firefox", () => {
     ["an encrypted room", meetEncryptedWith],
   ])("has voice over a WebSocket in %s", async (_, meetBehind) => {
     const [ada, ben] = await meetBehind(BLOCK_WEBRTC, "firefox", "chromium");
+    ada!.expected = /ICE failed/;
     await ada!.hears(ben!);
     await ben!.hears(ada!);
     await ada!.seesTile(ben!, "data-speaking", "true");
