@@ -50,7 +50,7 @@ type Config struct {
 	KeyRejected func(from netip.Addr)
 	// ICEServers returns the TURN servers and credentials for a user.
 	ICEServers func(user string) []turn.ICEServer
-	// MediaSockets admits voice over a WebSocket. With WebSocketFirst, clients are told to start with it.
+	// MediaSockets serves voice over a WebSocket. With WebSocketFirst, clients start with it.
 	MediaSockets   MediaSockets
 	WebSocketFirst bool
 

@@ -97,7 +97,7 @@ func (s *Service) control(r *http.Request, header http.Header) error {
 			c.Action)
 	}
 	at := s.find(r.Context(), user)
-	if !at.Away { // a program that is told no state repeats its request, until the client has it too
+	if !at.Away { // a program that receives no state repeats its request, until the client has it too
 		at.State.write(header)
 	}
 	isWhisper := c.Action == whisper || c.Action == endWhisper

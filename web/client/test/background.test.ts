@@ -98,7 +98,7 @@ describe("a hidden page", () => {
   test("resumes playback as soon as it is unfrozen, and says so when it is seen", () => {
     const { background, resumePlayback, returned } = hide("computer");
     document.dispatchEvent(new Event("freeze"));
-    expect(background.systemMuted, "the room is told").toBe(true);
+    expect(background.systemMuted, "the room is notified").toBe(true);
     document.dispatchEvent(new Event("resume"));
     expect(background.systemMuted).toBe(false);
     expect([resumePlayback.mock.calls.length, returned.mock.calls.length]).toEqual([1, 0]);

@@ -74,7 +74,7 @@ describe("voice over a WebSocket", () => {
     expect([room.webSocketVoice, sockets]).toEqual(["unused", []]);
   });
 
-  it("takes over after three seconds, and gives way when WebRTC connects", async () => {
+  it("is the fallback after three seconds, until WebRTC connects", async () => {
     const { room } = await enter({ microphone: true }, { connected: false });
     await pass(2_900);
     expect(sockets).toEqual([]);

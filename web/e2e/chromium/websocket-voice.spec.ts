@@ -147,7 +147,7 @@ test("the connection test measures the WebSocket when nothing else works", async
   await expect(ada.get("test-loss")).toContainText(/\d %/);
 });
 
-test("a browser without WebCodecs is told why it has no voice", async ({ person, room, server }) => {
+test("a browser without WebCodecs shows why it has no voice", async ({ person, room, server }) => {
   const ada = await person("Ada");
   await Firewall.around(ada.page, server);
   await ada.page.addInitScript(() => Reflect.deleteProperty(window, "AudioEncoder"));

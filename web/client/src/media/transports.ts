@@ -4,7 +4,7 @@ import type { Connection } from "./transport/connection.js";
 import { loadSocket } from "./load-socket.js";
 import { Peer } from "./peer.js";
 
-/** Milliseconds after which WebRTC that has not reached the server gives way to a WebSocket. */
+/** Milliseconds until the fallback to a WebSocket, if WebRTC has not reached the server. */
 export const FALLBACK_DELAY = 3_000;
 
 export interface TransportsParts {
