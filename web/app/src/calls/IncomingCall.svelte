@@ -53,7 +53,7 @@
     <button
       type="button"
       class="button"
-      class:primary={!video}
+      class:answer={!video}
       data-testid="call-accept"
       disabled={accepting}
       onclick={() => calls.accept(call)}
@@ -64,7 +64,7 @@
     {#if video}
       <button
         type="button"
-        class="button primary"
+        class="button answer"
         data-testid="call-accept-video"
         disabled={accepting}
         onclick={() => calls.accept(call, true)}
