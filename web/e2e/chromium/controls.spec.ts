@@ -58,7 +58,7 @@ test("the bar has six controls and More, or five on a phone, in every role and i
   await ada.expectInCall(ben);
   await expectCalmBar(ada);
 
-  await test.step("the outcome of a call is above the page, not over it", async () => {
+  await test.step("the outcome of a call neither moves the page nor covers its header", async () => {
     await ada.page.setViewportSize({ width: 320, height: 640 });
     await control(ada, "deafen");
     await ada.use("hang-up");
@@ -66,6 +66,7 @@ test("the bar has six controls and More, or five on a phone, in every role and i
     await expect
       .poll(async () => overlap(await boxOf(ada.get("call-outcome")), await boxOf(ada.page.locator("header").first())))
       .toBe(false);
+    expect((await boxOf(ada.page.locator("header").first())).y, "the header stays at the top").toBeLessThan(30);
     await ada.get("call-back-to-room").click();
     await expect(ada.get("room").getByTestId("deafened"), "deafening outlasts the call").toBeVisible();
     await ada.openChat();

@@ -1,6 +1,6 @@
 <script lang="ts">
   import { prefersReducedMotion } from "svelte/motion";
-  import { slide } from "svelte/transition";
+  import { fly } from "svelte/transition";
   import { useCalls, useConnection, useNavigation, usePage, usePeople, useRooms } from "../state/context";
   import type { Outcome } from "../state/room/calls.svelte";
   import { isCallRoom } from "../state/room/describe-end";
@@ -45,7 +45,8 @@
   data-testid="call-outcome"
   data-kind={outcome.kind}
   aria-label={t.with(users.label(outcome.person))}
-  transition:slide={{ duration: prefersReducedMotion.current ? 0 : 200 }}
+  data-above-toasts
+  transition:fly={{ y: -10, duration: prefersReducedMotion.current ? 0 : 200 }}
   onpointerenter={() => calls.readOutcome(true)}
   onpointerleave={() => calls.readOutcome(false)}
   onfocusin={() => calls.readOutcome(true)}
@@ -87,35 +88,23 @@
 </aside>
 
 <style>
-  /* A strip above the page, which shrinks or scrolls, so that nothing is covered. */
-  :global(body:has(> [data-testid="call-outcome"])) {
-    display: flex;
-    flex-direction: column;
-    height: 100dvh;
-  }
-  :global(body:has(> [data-testid="call-outcome"]) > :not(.home, .full)) {
-    flex: none;
-  }
-  :global(body:has(> [data-testid="call-outcome"]) > :is(.home, .full)) {
-    flex: 1 1 0;
-    min-height: 0;
-  }
-  /* Automatic margins would shrink it in a flex column. */
-  :global(body:has(> [data-testid="call-outcome"]) > .lobby) {
-    width: 100%;
-  }
+  /* Floats below the top bar's buttons, so that the page does not move. */
   aside {
-    order: -1;
-    position: sticky;
+    position: fixed;
     z-index: 9;
-    top: 0;
-    display: flex;
+    top: calc(72px + env(safe-area-inset-top));
+    right: max(12px, env(safe-area-inset-right));
+    display: grid;
+    grid-template-columns: minmax(0, 1fr) auto;
     align-items: center;
-    justify-content: center;
-    gap: 4px 12px;
-    padding: max(6px, env(safe-area-inset-top)) 8px 6px 16px;
-    border-bottom: 1px solid var(--line);
+    column-gap: 8px;
+    width: min(360px, 100vw - 24px);
+    padding: 6px 6px 6px 16px;
+    border-radius: 20px;
     background: var(--surface);
+    box-shadow:
+      inset 0 0 0 1px var(--line),
+      var(--shadow-high);
   }
   p {
     font-weight: 600;
@@ -130,28 +119,15 @@
     color: var(--ink-soft);
   }
   .actions {
+    grid-area: 2 / 1 / auto / -1;
     display: flex;
     flex-wrap: wrap;
     align-items: center;
     gap: 6px;
+    padding: 2px 10px 8px 0;
   }
   .button {
     min-height: 40px;
     overflow-wrap: anywhere;
-  }
-  .icon-button {
-    flex: none;
-  }
-  @media (max-width: 620px) {
-    aside {
-      flex-wrap: wrap;
-    }
-    p {
-      flex: 1 1 0;
-    }
-    .actions {
-      order: 1;
-      width: 100%;
-    }
   }
 </style>

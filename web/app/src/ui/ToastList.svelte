@@ -31,11 +31,12 @@
     };
   });
 
-  /** Where the view's title ends. Its second line can wrap, and a notice can push it down. */
+  const bottomOf = (selector: string) => document.querySelector(selector)?.getBoundingClientRect().bottom ?? 0;
+
+  /** Where the view's title, or a card that floats below it, ends. A title can wrap, and a notice can push it down. */
   let titleBottom = $state(0);
   $effect(() => {
-    if (toasts.list.length > 0)
-      titleBottom = document.querySelector("[data-page-title]")?.getBoundingClientRect().bottom ?? 0;
+    if (toasts.list.length > 0) titleBottom = Math.max(bottomOf("[data-page-title]"), bottomOf("[data-above-toasts]"));
   });
 
   // Re-enter the top layer to be above the newest cover.
