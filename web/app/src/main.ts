@@ -9,6 +9,8 @@ import { Chunks } from "./chunks";
 import { App } from "./state/app.svelte";
 import { suspendedCall, suspendedSession } from "./state/app/suspended";
 import { changesUser, hasTokenInUrl, storedUser } from "./text/access-token";
+import { limitDrawnMarks } from "./ui/limit-drawn-marks";
+import { pageHistory } from "./ui/page-history";
 
 async function createApp(): Promise<App> {
   // The development fixture. The condition removes it from production builds.
@@ -41,6 +43,9 @@ async function start(): Promise<void> {
   const chunks = new Chunks(app.connection, app.page.language);
   app.navigation.loadSession = async () => (await chunks.voice.load())?.Session;
   await app.page.language.load();
+  // Back must also skip an entry that a menu or page has left before a reload.
+  pageHistory();
+  limitDrawnMarks(document.body);
   mount(AppView, { target: document.body, props: { app, chunks } });
 }
 

@@ -1,5 +1,6 @@
-/** The listen page: what a browser gets for `/v1/listen/ROOM?token=…`. It shares no code with the app, to stay small. */
+/** The listen page: what a browser gets for `/v1/listen/ROOM?token=…`. It uses no framework, to stay small. */
 import "./listen.css";
+import { limitDrawnMarks } from "../ui/limit-drawn-marks";
 import { CaptionFeed } from "./caption-feed";
 import { CaptionView } from "./caption-view";
 import { mediaSession } from "./media-session";
@@ -22,6 +23,7 @@ const applyTheme = () => {
 };
 dark.addEventListener("change", applyTheme);
 applyTheme();
+limitDrawnMarks(document.body);
 
 const audio = element("audio", HTMLAudioElement);
 const video = element("video", HTMLVideoElement);

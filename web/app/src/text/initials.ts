@@ -1,3 +1,5 @@
+import { limitMarks } from "./marks";
+
 const cjk = /^[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}]+$/u;
 const segmenter = new Intl.Segmenter(undefined, { granularity: "grapheme" });
 
@@ -7,7 +9,8 @@ const segmenter = new Intl.Segmenter(undefined, { granularity: "grapheme" });
  */
 export function initials(name: string): string {
   if (name.startsWith("☎ ")) return "☎";
-  const words = name
+  // A style sheet draws them, so they are not text of the document.
+  const words = limitMarks(name)
     .trim()
     .split(/[\s._-]+/u)
     .filter((word) => word !== "");

@@ -16,7 +16,7 @@ button[aria-disabled=true] { cursor: progress; opacity: 0.7; }
 input, select { flex: 1 1 6em; min-width: 0; max-width: 14em; padding-inline: 0.7em; text-overflow: ellipsis; }
 option { background: Canvas; color: CanvasText; }
 ul { list-style: none; max-height: 40vh; overflow: auto; padding: 3px; margin: 0 -3px 0.6em; }
-li { display: inline-flex; align-items: center; gap: 0.35em; max-width: 100%; padding: 0.25em 0.8em; border-radius: 2em; background: var(--tint); overflow-wrap: anywhere; outline: 2px solid transparent; }
+li { display: inline-flex; align-items: center; gap: 0.35em; max-width: 100%; padding: 0.25em 0.8em; border-radius: 2em; background: var(--tint); overflow: hidden; overflow-wrap: anywhere; outline: 2px solid transparent; }
 [part~=speaking] { outline-color: var(--hubbub-accent, #2a9d60); }
 [part~=away] { opacity: 0.6; }
 svg { flex: none; width: 1em; height: 1em; }
@@ -25,7 +25,7 @@ p:empty { display: none; }
 [part~=recording], [part~=broadcast], [part~=transcribing], [part~=encryption] { margin: 0 0 0.6em; }
 [part~=recording]::before, [part~=broadcast]::before, [part~=transcribing]::before { content: "● "; color: #d33; }
 button[aria-pressed=true] { border-color: var(--hubbub-accent, currentColor); box-shadow: inset 0 0 0 1px var(--hubbub-accent, currentColor); }
-[part~=captions] { min-height: 3em; margin: 0 0 0.6em; padding: 0.5em 0.8em; border-radius: var(--hubbub-radius, 0.5em); background: var(--tint); overflow-wrap: anywhere; }
+[part~=captions] { min-height: 3em; margin: 0 0 0.6em; padding: 0.5em 0.8em; border-radius: var(--hubbub-radius, 0.5em); background: var(--tint); overflow: clip; overflow-wrap: anywhere; }
 [part~=caption] { margin: 0; }
 [part~=caption-gap] { font-style: italic; }
 [part~=captions-pending] { height: 1.5em; margin: -0.4em 0 0.4em; padding: 0 0.8em; overflow: hidden; white-space: nowrap; text-overflow: ellipsis; }
