@@ -1,6 +1,7 @@
 <script lang="ts">
   import type { ChatFiles, MessageImage } from "../state/room/chat-files.svelte";
   import { usePage, usePeople } from "../state/context";
+  import { closeOnBack } from "../ui/close-on-back";
   import Icon from "../ui/Icon.svelte";
   import { fitted, clampView, zoomed, type View } from "./zoom";
   import PersonName from "../ui/PersonName.svelte";
@@ -33,7 +34,11 @@
 
   function open(dialog: HTMLDialogElement) {
     dialog.showModal();
-    return () => dialog.close();
+    const releaseBack = closeOnBack(() => dialog.close());
+    return () => {
+      releaseBack();
+      dialog.close();
+    };
   }
 
   function go(by: number) {

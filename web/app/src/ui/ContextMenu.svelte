@@ -1,5 +1,6 @@
 <script lang="ts">
   import { setContext, tick, type Snippet } from "svelte";
+  import { closeOnBack } from "./close-on-back";
   import { menuContext, placeMenu, type MenuAnchor } from "./context-menu";
 
   interface Props {
@@ -7,11 +8,13 @@
     label: string;
     testid: string;
     onclose: () => void;
+    /** Replaces the label above a sheet's items, to show what the sheet may cover. */
+    heading?: Snippet;
     /** `MenuItem`s, with `MenuGroup` or `<hr />` between them. */
     children: Snippet;
   }
   /** A menu at the pointer or below a button, or a bottom sheet on a phone (WAI-ARIA APG, "Menu and Menubar"). */
-  let { at, label, testid, onclose, children }: Props = $props();
+  let { at, label, testid, onclose, heading, children }: Props = $props();
 
   let menu: HTMLElement;
   let opener: Element | null = null;
@@ -64,7 +67,9 @@
     window.addEventListener("resize", place, options);
     const resized = new ResizeObserver(place);
     resized.observe(menu);
+    const releaseBack = closeOnBack(close);
     return () => {
+      releaseBack();
       stop.abort();
       resized.disconnect();
       if (document.activeElement === document.body && opener instanceof HTMLElement)
@@ -106,7 +111,11 @@
   {@attach open}
 >
   <div class="menu" role="menu" tabindex="-1" aria-label={label} data-testid={testid} {onkeydown}>
-    {#if sheet}<p class="cut" aria-hidden="true">{label}</p>{/if}
+    {#if sheet}
+      <div class="heading" aria-hidden="true">
+        {#if heading}{@render heading()}{:else}<p class="cut">{label}</p>{/if}
+      </div>
+    {/if}
     {@render children()}
   </div>
 </div>
@@ -151,7 +160,7 @@
   }
   /* Separators around items that the user does not get. */
   .menu :global(:is(hr:first-child, hr:not(:has(~ :not(hr))), hr + hr)),
-  p + :global(hr) {
+  .heading + :global(hr) {
     display: none;
   }
   .sheet {

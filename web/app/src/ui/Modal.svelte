@@ -1,6 +1,7 @@
 <script lang="ts">
   import type { Snippet } from "svelte";
   import { usePage } from "../state/context";
+  import { closeOnBack } from "./close-on-back";
   import { focusFirst } from "./first-focus";
   import Icon from "./Icon.svelte";
 
@@ -37,6 +38,10 @@
         opener.focus({ preventScroll: true });
     };
   }
+
+  // A derived value, so that a new handler does not move the dialog above those that it has opened.
+  const closable = $derived(onclose !== undefined);
+  $effect(() => closeOnBack(closable ? () => onclose?.() : undefined));
 
   function onclick(event: MouseEvent) {
     if (event.target === event.currentTarget) onclose?.();

@@ -1,5 +1,6 @@
 <script lang="ts">
   import type { Snippet } from "svelte";
+  import { closeOnBack } from "./close-on-back";
 
   interface Props {
     /** The element to position against. */
@@ -28,7 +29,9 @@
     const resized = new ResizeObserver(reposition);
     resized.observe(popover);
     window.addEventListener("resize", reposition);
+    const releaseBack = closeOnBack(() => popover.hidePopover());
     return () => {
+      releaseBack();
       resized.disconnect();
       window.removeEventListener("resize", reposition);
       if (popover.matches(":popover-open")) popover.hidePopover();
