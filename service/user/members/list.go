@@ -116,7 +116,8 @@ func (s *Service) page(ctx context.Context, in listParams) (memberListResult, er
 	}
 	if text := strings.TrimPrefix(fold(in.Search), "@"); text != "" {
 		rows = filter(rows, func(r *row) bool {
-			return strings.Contains(r.folded, text) || strings.Contains(r.login, text)
+			hasText := strings.Contains(r.folded, text) || strings.Contains(r.login, text)
+			return hasText || identity.MatchesUnspaced(r.folded, text)
 		})
 	}
 	sections := slices.Clone(all.sections)

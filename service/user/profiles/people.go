@@ -14,7 +14,7 @@ import (
 type peopleParams struct {
 	// Up to 100 user IDs. The connection is notified of changes to the last 500 users it requested.
 	Users []string `json:"users,omitempty"`
-	// A name or login prefix, instead of `users`.
+	// Instead of `users`: a name or login prefix, or any part in Chinese, Japanese or Korean characters.
 	Search *string `json:"search,omitempty"`
 }
 

@@ -12,7 +12,7 @@ import (
 )
 
 type accountsParams struct {
-	// A name or login prefix.
+	// A name or login prefix, or any part in Chinese, Japanese or Korean characters.
 	Search string          `json:"search,omitempty"`
 	State  accountdb.State `json:"state,omitempty" enum:"active,waiting,disabled"`
 	// Only those that signed up with the link of this ID.

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { beginsWhisper, parseWhisper, suggest, type Recipient } from "../src/text/whisper-command";
+import { beginsWhisper, parseWhisper, type Recipient } from "../src/text/whisper-command";
 
 const people: Recipient[] = ["Anna", "Anna Lee", "Ben", "王小明", "李 娜", "İpek"].map((name, i) => ({
   user: `u${i}`,
@@ -76,12 +76,6 @@ describe("parseWhisper", () => {
   test("an unknown name does not include the message", () => {
     expect(parseWhisper("/w nobody a\nsecret", people)).toEqual({ kind: "naming", typed: "nobody", candidates: [] });
   });
-});
-
-test("prefix matches are suggested first", () => {
-  expect(suggest("le", people).map((p) => p.name)).toEqual(["Anna Lee"]);
-  expect(suggest("an", people).map((p) => p.name)).toEqual(["Anna", "Anna Lee"]);
-  expect(suggest("", people)).toHaveLength(people.length);
 });
 
 test.each([

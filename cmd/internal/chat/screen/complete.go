@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"hubbub/api/identity"
 	"hubbub/signaling/client"
 )
 
@@ -51,8 +52,8 @@ func complete(input string, rooms []string, users []client.User) *completion {
 	return candidates(input[:len(input)-len(word)], word, "@", names)
 }
 
-// candidates returns the words that start with typed, followed by those with a later word that does. Each ends in a
-// space.
+// candidates returns the words that start with typed, followed by those with a later word that does, or with typed
+// anywhere in a Chinese, Japanese or Korean name. Each ends in a space.
 func candidates(before, typed, prefix string, words []string) *completion {
 	wanted := strings.ToLower(typed)
 	var first, later []string
@@ -61,7 +62,7 @@ func candidates(before, typed, prefix string, words []string) *completion {
 		switch {
 		case strings.HasPrefix(lower, wanted):
 			first = append(first, prefix+word+" ")
-		case wanted != "" && strings.Contains(lower, " "+wanted):
+		case wanted != "" && strings.Contains(lower, " "+wanted), identity.MatchesUnspaced(lower, wanted):
 			later = append(later, prefix+word+" ")
 		}
 	}

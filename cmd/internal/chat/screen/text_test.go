@@ -134,6 +134,7 @@ func TestTabCompletion(t *testing.T) {
 		"hello @an": "hello @Ann |hello @Ann Lee ",
 		"hello an":  "hello @Ann |hello @Ann Lee ",
 		"陈":         "@陈晨 ",
+		"晨":         "@陈晨 ",
 		"":          "",
 		"hello ":    "",
 		"xyz":       "",

@@ -173,6 +173,16 @@ func testPeopleAreFoundByTheBeginningOfNameOrLogin(t *testing.T, s *accountdb.St
 	require.Equal(t, []string{"bea"}, logins(accountdb.Query{State: accountdb.Waiting}))
 	require.Equal(t, []string{"zoë"}, logins(accountdb.Query{Search: "ZO"}))
 	require.Empty(t, logins(accountdb.Query{Search: "%"}))
+
+	for user, name := range map[string]string{"id-ada": "王美丽", "id-adam": "山田 太郎", "id-carl": "김민수"} {
+		_, err = s.Change(t.Context(), user, accountdb.Changes{Name: &name})
+		require.NoError(t, err)
+	}
+	for search, want := range map[string][]string{
+		"美丽": {"ada"}, "王 美": {"ada"}, "太郎": {"adam"}, "山田太": {"adam"}, "민수": {"Carl"}, "王%丽": nil, "王_丽": nil,
+	} {
+		require.Equal(t, want, logins(accountdb.Query{Search: search}), search)
+	}
 }
 
 func testPeopleWhoCannotSignInAreFoundWithoutAccount(t *testing.T, s *accountdb.Store) {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"hubbub/api/identity"
 	"hubbub/internal/storage"
 )
 
@@ -26,7 +27,7 @@ const (
 
 // Query filters and pages accounts.
 type Query struct {
-	Search string // name or login prefix; empty matches all
+	Search string // name or login prefix, or any part in Chinese, Japanese or Korean; empty matches all
 	State  State  // empty matches all
 	Invite string // the ID of a sign-up link; empty matches all
 	Order  Order
@@ -54,11 +55,31 @@ func (w Query) sql() (query string, args []any) {
 	query = `SELECT ` + columns + `, COALESCE((SELECT name FROM people WHERE key = a.inviter), '')` + tables +
 		`WHERE ` + after + ` AND ($2 = '' OR a.state = $2) AND ($3 = '' OR a.invite = $3)`
 	args = []any{LoginKey(w.After), string(w.State), w.Invite}
-	if from := searchKey(w.Search); from != "" {
-		query += ` AND (a.login_key >= $4 AND a.login_key < $5 OR a.name_key >= $4 AND a.name_key < $5)`
-		args = append(args, from, from+maxRune)
+	if w.Search != "" {
+		condition, values := matching(w.Search)
+		query += ` AND (` + condition + `)`
+		args = append(args, values...)
 	}
 	return query + fmt.Sprintf(` ORDER BY %s LIMIT $%d`, order, len(args)+1), append(args, w.Limit)
+}
+
+// matching returns the condition for a search, and the values of its placeholders, which begin at $4. No index serves
+// the search for a part of a name.
+func matching(search string) (condition string, args []any) {
+	from := searchKey(search)
+	condition = `a.login_key >= $4 AND a.login_key < $5 OR a.name_key >= $4 AND a.name_key < $5`
+	args = []any{from, from + maxRune}
+	if !identity.IsUnspaced(search) {
+		return condition, args
+	}
+	name := `a.name_key`
+	for _, separator := range identity.NameSeparators {
+		name = fmt.Sprintf(`replace(%s, '%c', '')`, name, separator)
+	}
+	condition += ` OR a.login_key LIKE $6 ESCAPE '!' OR ` + name + ` LIKE $6 ESCAPE '!'`
+	part := identity.WithoutSeparators(LoginKey(search))
+	literal := strings.NewReplacer("!", "!!", "%", "!%", "_", "!_").Replace(part)
+	return condition, append(args, "%"+literal+"%")
 }
 
 // Profiles returns the active accounts among users, or all of them for nil. They have only their public fields.

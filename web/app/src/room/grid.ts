@@ -1,5 +1,5 @@
 import type { Participant, User } from "@hubbub/client";
-import { fold } from "../text/fold";
+import { searchFor, searchKey } from "../text/name-search";
 
 /** Cell size in CSS pixels. */
 const minCellWidth = 78;
@@ -45,11 +45,11 @@ const folded = new WeakMap<Participant, string>();
 
 /** Filters by name, ignoring case and accents. */
 export function filterByName(people: readonly Participant[], search: string): readonly Participant[] {
-  const query = fold(search);
-  if (query === "") return people;
+  if (searchKey(search) === "") return people;
+  const contains = searchFor(search);
   return people.filter((person) => {
     let name = folded.get(person);
-    if (name === undefined) folded.set(person, (name = fold(person.name)));
-    return name.includes(query);
+    if (name === undefined) folded.set(person, (name = searchKey(person.name)));
+    return contains(name);
   });
 }

@@ -1,4 +1,4 @@
-import { suggest } from "./whisper-command";
+import { suggest } from "./name-search";
 
 /** A mentionable user. */
 export interface Mentionable {
@@ -31,8 +31,7 @@ export function mentionQuery(text: string, caret: number, people: readonly Menti
   const typed = match[1]!;
   // A full name followed by a space completes the mention.
   if (/\s$/u.test(typed) && people.some(({ name }) => name.toLowerCase() === typed.trim().toLowerCase())) return null;
-  const addressees = people.map(({ id, name }) => ({ user: id, name }));
-  const candidates = suggest(typed, addressees).map(({ user, name }) => ({ id: user, name }));
+  const candidates = suggest(typed, people).map(({ id, name }) => ({ id, name }));
   return { at: caret - typed.length - 1, typed, candidates };
 }
 

@@ -1,3 +1,4 @@
+import { suggest } from "./name-search";
 import { kindOfUser } from "./user-kind";
 
 /** A private message recipient. */
@@ -62,7 +63,7 @@ function parseUnquoted(
   const begun = whose((name) => fold(name).startsWith(fold(rest)));
   const [best] = spellings.filter((s) => startsWithName(rest, s.name)).sort((a, b) => b.name.length - a.name.length);
   if (!best) {
-    const candidates = [...new Set([...suggest(rest.replace(/^@/u, ""), people), ...begun])];
+    const candidates = [...new Set([...suggest(rest.replace(/^@?["“”'‘’]?/u, ""), people), ...begun])];
     return { kind: "naming", typed: rest.replace(/\s.*/su, ""), candidates };
   }
   const same = [...new Set(whose((name) => fold(name) === fold(best.name)))];
@@ -75,20 +76,6 @@ function parseUnquoted(
   const candidates = [...new Set([best.person, ...begun])];
   if (text === "" && candidates.length > 1) return { kind: "naming", typed: rest, candidates };
   return { kind: "whisper", to: best.person, text };
-}
-
-/** Names that start with the input, then names with a later word that does. */
-export function suggest(typed: string, people: readonly Recipient[]): Recipient[] {
-  const wanted = fold(typed.replace(/^["“”'‘’]/u, "").trim());
-  const first = people.filter((p) => fold(p.name).startsWith(wanted));
-  const later = people.filter(
-    (p) =>
-      !first.includes(p) &&
-      fold(p.name)
-        .split(/\s+/u)
-        .some((word) => wanted !== "" && word.startsWith(wanted)),
-  );
-  return [...first, ...later];
 }
 
 function startsWithName(rest: string, name: string): boolean {

@@ -1,5 +1,5 @@
 import type { MemberPage, MemberSection, User } from "@hubbub/client";
-import { fold } from "../../text/fold";
+import { searchFor, searchKey } from "../../text/name-search";
 
 /** A section's place in the list. Its heading takes one line, followed by one for each member. */
 export interface PlacedSection {
@@ -33,8 +33,9 @@ export function membersOn({ section, line, first }: PlacedSection, from: number,
 
 /** Adds those of a group chat's members whom the server does not list, since they have no account and are offline. */
 export function withOffline(page: MemberPage, users: readonly User[], search: string): MemberPage {
+  const contains = searchFor(search);
   const missing = users
-    .filter(({ id, name }) => !page.members.some((member) => member.id === id) && fold(name).includes(fold(search)))
+    .filter(({ id, name }) => !page.members.some((member) => member.id === id) && contains(searchKey(name)))
     .map(({ id, name }) => ({ id, name, account: false, status: "offline" as const }));
   if (missing.length === 0) return page;
   const count = missing.length + (page.sections.find(({ kind }) => kind === "offline")?.count ?? 0);
