@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { GroupChange, GroupMember, Person, UserGroup } from "@hubbub/client";
+  import type { GroupChange, GroupMember, UserGroup } from "@hubbub/client";
   import { onMount } from "svelte";
   import { FormRequest } from "../state/app/form-request.svelte";
   import { useConnection, usePage, usePeople } from "../state/context";
@@ -10,6 +10,7 @@
   import { guardUnsaved } from "../state/unsaved.svelte";
   import Icon from "../ui/Icon.svelte";
   import PersonName from "../ui/PersonName.svelte";
+  import PersonPicker from "../ui/PersonPicker.svelte";
   import SwitchField from "../ui/SwitchField.svelte";
 
   /** A group's members and settings. */
@@ -20,7 +21,6 @@
   const confirm = useConfirm();
   const t = $derived(language.t.groups);
   const attempt = new FormRequest(() => language.t.account.problem);
-  const debounceMs = 250;
 
   const saved = $derived({
     name: group.name,
@@ -39,28 +39,14 @@
     },
   });
   let members = $state.raw<readonly GroupMember[]>([]);
-  let search = $state("");
-  let found = $state.raw<readonly Person[]>([]);
-  const candidates = $derived(found.filter(({ id }) => !members.some(({ user }) => user.id === id)).slice(0, 6));
 
   const read = async () => void (members = await connection.client!.groups.members(group.id));
   onMount(() => attempt.run(read));
-
-  $effect(() => {
-    const text = search.trim();
-    if (text === "") return void (found = []);
-    const timer = setTimeout(async () => {
-      const now = await connection.client!.accounts.find(text).catch(() => []);
-      if (text === search.trim()) found = now;
-    }, debounceMs);
-    return () => clearTimeout(timer);
-  });
 
   const change = (what: GroupChange) =>
     attempt.run(
       async () => {
         await connection.client!.groups.change(group.id, what);
-        search = "";
         await Promise.all([read(), onchanged()]);
       },
       { conflict: t.nameTaken },
@@ -73,30 +59,15 @@
 </script>
 
 <div class="editor">
-  <input
-    class="input"
-    type="search"
-    aria-label={t.addMember}
-    placeholder={t.addMember}
-    autocomplete="off"
-    data-testid="group-add"
-    bind:value={search}
+  <PersonPicker
+    label={t.addMember}
+    placeholder={language.t.house.room.addHint}
+    testid="group-add"
+    matchTestid="group-add-person"
+    excluded={members.map(({ user }) => user.id)}
+    onpick={({ id }) => change({ add: [id] })}
   />
   <ul>
-    {#each candidates as person (person.id)}
-      <li>
-        <button
-          type="button"
-          class="line-button"
-          data-testid="group-add-person"
-          aria-label={language.t.house.room.addName(people.label(person))}
-          onclick={() => change({ add: [person.id] })}
-        >
-          <Avatar {person} size="30px" /> <span class="cut"><PersonName {person} /></span>
-          <Icon name="plus" size={18} />
-        </button>
-      </li>
-    {/each}
     {#each members as { user, oidc } (user.id)}
       <li class="member" data-testid="group-member">
         <Avatar person={user} size="30px" /> <span class="cut"><PersonName person={user} /></span>

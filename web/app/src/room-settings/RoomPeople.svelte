@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { LastingRoom, Person, RoomPerson, ServerMute } from "@hubbub/client";
+  import type { LastingRoom, RoomPerson, ServerMute } from "@hubbub/client";
   import { onMount } from "svelte";
   import { accessWords } from "../i18n/access-words";
   import ConfirmWithLinks from "../moderation/ConfirmWithLinks.svelte";
@@ -7,10 +7,9 @@
   import { useConfirm } from "../state/use-confirm";
   import { FormRequest } from "../state/app/form-request.svelte";
   import { useConnection, useHome, usePage, usePeople } from "../state/context";
-  import Icon from "../ui/Icon.svelte";
   import Avatar from "../ui/Avatar.svelte";
   import FormError from "../ui/FormError.svelte";
-  import PersonName from "../ui/PersonName.svelte";
+  import PersonPicker from "../ui/PersonPicker.svelte";
   import Row from "../ui/Row.svelte";
 
   /** A room's role assignments, server mutes and bans. */
@@ -25,32 +24,17 @@
   const attempt = new FormRequest(() => language.t.account.problem);
   const mayAssign = $derived(!attempt.busy && connection.may("assign_roles", room.name));
 
-  const debounceMs = 250;
-  const maxShown = 6;
   let people = $state.raw<readonly RoomPerson[]>();
   let mutes = $state.raw<readonly ServerMute[]>([]);
   let withLinks = $state<ConfirmWithLinks>();
-  let search = $state("");
-  let found = $state.raw<readonly Person[]>([]);
   const members = $derived(people?.filter(({ role }) => role !== "banned") ?? []);
   const banned = $derived(people?.filter(({ role }) => role === "banned") ?? []);
-  const others = $derived(found.filter(({ id }) => !people?.some(({ user }) => user.id === id)).slice(0, maxShown));
 
   async function read() {
     const { lastingRooms } = connection.client!;
     [people, mutes] = await Promise.all([lastingRooms.people(room.name), lastingRooms.serverMutes(room.name)]);
   }
   onMount(() => attempt.run(read));
-
-  $effect(() => {
-    const text = search.trim();
-    if (text === "") return void (found = []);
-    const timer = setTimeout(async () => {
-      const now = await connection.client!.accounts.find(text).catch(() => []);
-      if (text === search.trim()) found = now;
-    }, debounceMs);
-    return () => clearTimeout(timer);
-  });
 
   const set = (user: string, role: RoomPerson["role"] | null) =>
     attempt.run(async () => {
@@ -83,44 +67,19 @@
     const changed = (await confirmChange(person, next)) && (await set(person.user.id, next));
     if (!changed) select.value = person.role;
   }
-
-  async function add(person: Person) {
-    if (await set(person.id, "speaker")) search = "";
-  }
 </script>
 
 <p>{room.enter === "invited" ? t.invitedOnly : t.openToMore}</p>
 <div class="search">
-  <input
-    class="input"
-    type="search"
-    data-testid="room-add"
-    aria-label={t.add}
+  <PersonPicker
+    label={t.add}
     placeholder={t.addHint}
-    bind:value={search}
-    autocomplete="off"
-    spellcheck="false"
+    testid="room-add"
+    matchTestid="room-add-person"
+    excluded={people?.map(({ user }) => user.id) ?? []}
+    disabled={!mayAssign}
+    onpick={({ id }) => set(id, "speaker")}
   />
-  {#if others.length > 0}
-    <ul class="found">
-      {#each others as person (person.id)}
-        <li>
-          <button
-            type="button"
-            class="line-button"
-            data-testid="room-add-person"
-            data-name={person.name}
-            aria-label={t.addName(profiles.label(person))}
-            disabled={!mayAssign}
-            onclick={() => add(person)}
-          >
-            <Avatar {person} size="30px" /> <span><PersonName {person} /></span>
-            <Icon name="plus" size={18} />
-          </button>
-        </li>
-      {/each}
-    </ul>
-  {/if}
 </div>
 <FormError text={attempt.problem} testid="room-people-problem" />
 <ConfirmWithLinks bind:this={withLinks} />
@@ -240,18 +199,6 @@
   }
   .search {
     margin-bottom: 8px;
-  }
-  .found {
-    display: grid;
-    margin-top: 6px;
-    padding: 6px;
-    border-radius: var(--radius);
-    background: var(--paper);
-  }
-  .found span {
-    flex: 1;
-    min-width: 0;
-    overflow-wrap: anywhere;
   }
   select {
     width: auto;

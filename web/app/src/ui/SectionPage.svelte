@@ -52,6 +52,8 @@
   let heading = $state<HTMLElement>();
   /** The user came to this section from a phone's list, to which Back then returns. */
   let fromList = false;
+  /** The section was reached by an arrow key or from a phone's list, so its fields must not take the focus. */
+  let browsing = $state(false);
   let unmounted = false;
   const confirm = useConfirm();
   const forms = provideForms();
@@ -113,7 +115,9 @@
 
   async function show(section: S) {
     pages.section = section.id;
-    if (!(fromList = phone.current)) return;
+    browsing = phone.current;
+    fromList = phone.current;
+    if (!fromList) return;
     await tick();
     heading?.focus();
   }
@@ -134,6 +138,7 @@
     if (phone.current) return tabOf(section.id)?.focus();
     leaveFor(section.id, () => {
       pages.section = section.id;
+      browsing = true;
       tabOf(section.id)?.focus();
     });
   }
@@ -173,6 +178,7 @@
   class:phone={phone.current}
   aria-label={title}
   data-page
+  data-browsing={browsing || undefined}
   data-testid={testid}
   data-section={currentId}
   {oncancel}
