@@ -75,6 +75,9 @@ test("navigation leaves text editing, lists and input methods their keys", () =>
   expect(navigationKeyOf({ ...down, isComposing: true }, "other", false)).toBeUndefined();
   expect(navigationKeyOf({ ...k, ctrlKey: true }, "text", true)).toBeUndefined();
   expect(navigationKeyOf({ ...k, ctrlKey: true, shiftKey: true }, "other", false)).toBeUndefined();
+  const enter = { ...k, key: "Enter", code: "Enter", ctrlKey: true };
+  expect(navigationKeyOf({ ...enter, shiftKey: true }, "text", false)).toEqual({ kind: "join" });
+  expect(navigationKeyOf(enter, "text", false)).toBeUndefined();
 });
 
 test("a menu flips or shifts to stay in the viewport", () => {

@@ -17,6 +17,7 @@
   const combinations = navigationKeys();
   const navigation = $derived([
     [combinations.switcher, language.t.sidebar.switcher],
+    [combinations.join, language.t.home.joinVoice],
     ...(["step", "unread", "menu"] as const).map(
       (name) => [combinations[name], language.t.sidebar.keys[name]] as const,
     ),

@@ -8,6 +8,7 @@
   import EncryptionNotice from "../ui/EncryptionNotice.svelte";
   import ExposedKeyNotice from "../ui/ExposedKeyNotice.svelte";
   import Icon from "../ui/Icon.svelte";
+  import { joinShortcut } from "../ui/navigation-keys";
   import Avatar from "../ui/Avatar.svelte";
   import TranscribingNotice from "../ui/TranscribingNotice.svelte";
   import BroadcastNotice from "../broadcast/BroadcastNotice.svelte";
@@ -24,6 +25,7 @@
   const navigation = useNavigation();
   const t = $derived(language.t.home);
   const hintId = $props.id();
+  const shortcut = joinShortcut();
   const maxShown = 8;
   const people = $derived((room?.people ?? []).slice(0, maxShown));
   const count = $derived(room?.participants ?? 0);
@@ -82,10 +84,13 @@
     {elsewhere ? language.t.lobby.elsewhere : count > 0 ? t.areInside(names, count) : listed ? t.nobodyInside : ""}
   </p>
   {#if !elsewhere}<span class="mute"><JoinMutedButton /></span>{/if}
+  <span class="unseen" tabindex="-1" data-before-join></span>
   <button
     type="button"
     class="button primary"
     data-testid="join-voice"
+    title={shortcut.text}
+    aria-keyshortcuts={shortcut.aria}
     aria-describedby={inCall ? hintId : undefined}
     disabled={joining || inCall || keys.isUnusable(name) || refusal !== undefined}
     onclick={() => (elsewhere ? rooms.takeOver(name) : rooms.joinFromList(name, room?.recorded === true))}

@@ -7,7 +7,7 @@
   import { pathOfView } from "../text/view";
   import { focusedKind, navigationKeyOf } from "../ui/navigation-keys";
   import { isTextInput, producesText } from "../ui/shortcuts";
-  import { focusContent } from "./focus-content";
+  import { focusContent, pressJoin } from "./focus-content";
   import QuickSwitcher from "./QuickSwitcher.svelte";
   import { TypeAhead } from "./type-ahead";
 
@@ -21,16 +21,19 @@
   let pressedButton = false;
 
   function onkeydown(event: KeyboardEvent) {
-    pressedButton = (event.key === "Enter" || event.key === " ") && event.target instanceof HTMLButtonElement;
     const action = navigationKeyOf(event, focusedKind(event.target));
+    const activates = !action && (event.key === "Enter" || event.key === " ");
+    pressedButton = activates && event.target instanceof HTMLButtonElement;
     if (!action) return holdTyped(event);
     const closes = action.kind === "switcher" && lists.switcherOpen;
     if (!closes && document.querySelector("dialog[open], [role=menu]")) return;
     event.preventDefault();
     // The composer and the lists have their own use for arrow keys.
     event.stopPropagation();
-    if (action.kind === "step") step(action.step, action.unread);
-    else if (!event.repeat) lists.switcherOpen = !closes;
+    if (action.kind === "step") return step(action.step, action.unread);
+    if (event.repeat) return;
+    if (action.kind === "join") pressJoin();
+    else lists.switcherOpen = !closes;
   }
 
   const ahead = new TypeAhead();

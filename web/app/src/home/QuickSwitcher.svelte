@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { onDestroy } from "svelte";
+  import { onDestroy, tick } from "svelte";
   import { useConnection, useHome, usePage } from "../state/context";
   import { useLists } from "../state/home/lists.svelte";
   import { Switcher } from "../state/home/switcher.svelte";
@@ -8,6 +8,7 @@
   import Modal from "../ui/Modal.svelte";
   import PersonName from "../ui/PersonName.svelte";
   import AvatarStack from "./AvatarStack.svelte";
+  import { tabToJoinNext } from "./focus-content";
   import RoomIcon from "./RoomIcon.svelte";
   import UnreadBadge from "./UnreadBadge.svelte";
 
@@ -39,6 +40,7 @@
     else if (people) void home.openConversationWith(people);
     toasts.announcer.announce(title);
     onclose();
+    if (view?.kind === "room") void tick().then(tabToJoinNext);
   }
 
   async function onkeydown(event: KeyboardEvent) {

@@ -1,7 +1,9 @@
-import { isApple, type KeyState } from "./shortcuts";
+import { isApple, type KeyState, type Shortcut } from "./shortcuts";
 
 export type NavigationKey =
   | { readonly kind: "switcher" }
+  /** Joins the voice of the room in view. */
+  | { readonly kind: "join" }
   /** To the previous or next room or conversation, or only among the `unread` ones. */
   | { readonly kind: "step"; readonly step: -1 | 1; readonly unread: boolean };
 
@@ -29,13 +31,26 @@ export function navigationKeyOf(
     return { kind: "step", step: key === "ArrowUp" ? -1 : 1, unread: shiftKey };
   }
   // On a Mac, Ctrl+K deletes to the end of the line.
-  if (shiftKey || (apple ? ctrlKey || !metaKey : metaKey || !ctrlKey)) return undefined;
+  if (apple ? ctrlKey || !metaKey : metaKey || !ctrlKey) return undefined;
+  if (shiftKey) return key === "Enter" ? { kind: "join" } : undefined;
   // For non-Latin layouts, use the physical key.
   return (/^[a-z]$/i.test(key) ? key.toLowerCase() === "k" : code === "KeyK") ? { kind: "switcher" } : undefined;
 }
 
 /** The key labels of each action. */
-export function navigationKeys(apple = isApple()): Record<"switcher" | "step" | "unread" | "menu", string[]> {
+export function navigationKeys(apple = isApple()): Record<"switcher" | "join" | "step" | "unread" | "menu", string[]> {
   const [command, alt, shift] = apple ? (["⌘", "⌥", "⇧"] as const) : (["Ctrl", "Alt", "Shift"] as const);
-  return { switcher: [command, "K"], step: [alt, "↑ ↓"], unread: [alt, shift, "↑ ↓"], menu: [shift, "F10"] };
+  return {
+    switcher: [command, "K"],
+    join: [command, shift, "Enter"],
+    step: [alt, "↑ ↓"],
+    unread: [alt, shift, "↑ ↓"],
+    menu: [shift, "F10"],
+  };
+}
+
+/** The shortcut of Join voice, for its button. */
+export function joinShortcut(apple = isApple()): Shortcut {
+  const keys = navigationKeys(apple).join;
+  return { keys, text: keys.join(apple ? "" : "+"), aria: `${apple ? "Meta" : "Control"}+Shift+Enter` };
 }
