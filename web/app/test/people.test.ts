@@ -64,3 +64,20 @@ test("a failed lookup is retried on the next use", async () => {
   await vi.runAllTimersAsync();
   expect([ask.mock.calls.length, people.of("ada")?.picture]).toEqual([2, "old"]);
 });
+
+test("an account has its present name wherever older data names it, also after a ban", async () => {
+  const names = () => [
+    people.label({ id: "cy", name: "Insult" }),
+    people.nameOf({ user: "cy", name: "Insult" }),
+    people.nameOf({ id: "guest", name: "Gus" }),
+  ];
+  ask.mockResolvedValueOnce([{ id: "cy", name: "Insult", account: true }]);
+  names();
+  await vi.runAllTimersAsync();
+  // A lookup shows a banned user without an account.
+  ask.mockResolvedValueOnce([{ id: "cy", name: "cy", account: false }]);
+  listeners.get("person")!({ id: "cy", name: "cy", account: true });
+  expect(names()).toEqual(["cy", "cy", "Gus"]);
+  await vi.runAllTimersAsync();
+  expect(names()).toEqual(["cy", "cy", "Gus"]);
+});

@@ -14,8 +14,9 @@ const post = (from: typeof ann, more: Partial<LatestPost>): LatestPost => ({
   text: "",
   ...more,
 });
+const people = { label: ({ name }: { name: string }) => name, accountName: () => undefined };
 const line = (of: LatestPost, ...others: { id: string; name: string }[]) =>
-  summarize(of, "ann", others.length > 0 ? others : [ben], en);
+  summarize(of, "ann", others.length > 0 ? others : [ben], en, people);
 
 test.each([
   ["what somebody said to one", line(post(ben, { text: "**Hello** there\n- a" })), "Hello there • a"],

@@ -12,10 +12,11 @@ import (
 // briefText is the length of the text in [Conversation.Latest], in characters.
 const briefText = 200
 
-// brief selects a post's summary: its text, and its details only for calls and files. Other details may contain
-// an image.
+// brief selects a post's summary: its text, and its details only for calls, files and mentions. Other details may
+// contain an image.
 const brief = `SELECT p.conversation, p.seq, p.change, p.id, p.sender, p.at, p.body,
-	CASE WHEN p.details LIKE '%"call":%' OR p.details LIKE '%"files":%' THEN p.details ELSE '' END, '',
+	CASE WHEN p.details LIKE '%"call":%' OR p.details LIKE '%"files":%' OR p.details LIKE '%"names":%'
+		THEN p.details ELSE '' END, '',
 	COALESCE(u.id, ''), COALESCE(u.name, ''), COALESCE(u.guest, 0) `
 
 // AddLatest sets each conversation's Latest, with a single query. All must be views of the same user. In a group, it

@@ -148,9 +148,11 @@ func TestLatestPostSkipsDeleted(t *testing.T) {
 		require.Equal(t, postdb.KindCall, now[two.ID].Kind)
 		require.Equal(t, call, now[two.ID].Call)
 
-		_, _, err := s.Edit(ctx, tea, 1, "bob", "shorter", postdb.Mentioned{})
+		names := []postdb.MentionName{{ID: "ada", Name: "Ada"}}
+		_, _, err := s.Edit(ctx, tea, 1, "bob", "shorter", postdb.Mentioned{Names: names})
 		require.NoError(t, err)
 		require.Equal(t, "shorter", latest()[tea].Text)
+		require.Equal(t, names, latest()[tea].MentionNames)
 		_, err = s.Delete(ctx, tea, 1, "bob", false)
 		require.NoError(t, err)
 		require.Nil(t, latest()[tea])

@@ -70,6 +70,7 @@
     get mounted() {
       return field?.isConnected;
     },
+    nameOf: (person) => people.nameOf(person),
     bots,
     replace,
   };

@@ -8,7 +8,6 @@
   import type { Chat } from "../state/room/chat.svelte";
   import type { RoomChat } from "../state/room/room-chat.svelte";
   import { describeFiles } from "../text/files";
-  import { plain } from "../text/plain";
   import type { Entry } from "../text/timeline";
   import { unsentMessage } from "./unsent";
   import { contextMenu, type MenuAnchor } from "../ui/context-menu";
@@ -20,6 +19,7 @@
   import Reactions from "./Reactions.svelte";
   import RichText from "./RichText.svelte";
   import UnverifiedBadge from "./UnverifiedBadge.svelte";
+  import { previewOf } from "./preview";
 
   interface Props {
     /** Consecutive messages by one author; never empty. */
@@ -241,7 +241,7 @@
             tabindex={entry.key === current ? 0 : -1}
             class="more"
             title={t.more}
-            aria-label="{t.more}: {people.label(author)}, {plain(entry.text).slice(0, 80) ||
+            aria-label="{t.more}: {people.label(author)}, {previewOf(entry, people).slice(0, 80) ||
               describeFiles(entry.files ?? [], language.t.files)}"
             aria-haspopup="menu"
             data-testid="message-more"

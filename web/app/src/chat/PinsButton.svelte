@@ -1,16 +1,17 @@
 <script lang="ts">
   import { untrack } from "svelte";
-  import { usePage } from "../state/context";
+  import { usePage, usePeople } from "../state/context";
   import type { Chat } from "../state/room/chat.svelte";
   import { describeFiles } from "../text/files";
-  import { plain } from "../text/plain";
   import Icon from "../ui/Icon.svelte";
   import Popover from "../ui/Popover.svelte";
   import PersonName from "../ui/PersonName.svelte";
+  import { previewOf } from "./preview";
 
   /** Lists a stored conversation's pinned messages. It appears once there are any. */
   let { chat }: { chat: Chat } = $props();
   const { language } = usePage();
+  const people = usePeople();
   const t = $derived(language.t);
   let anchor = $state<HTMLElement | null>(null);
 
@@ -57,7 +58,7 @@
               <strong><PersonName person={post.from} /></strong>
               {language.when.short(post.time, Date.now())}
             </small>
-            <span dir="auto">{plain(post.text) || describeFiles(post.files ?? [], t.files)}</span>
+            <span dir="auto">{previewOf(post, people) || describeFiles(post.files ?? [], t.files)}</span>
           </button>
         </li>
       {:else}

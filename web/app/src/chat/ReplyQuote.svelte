@@ -2,9 +2,9 @@
   import AttachmentSummary from "../files/AttachmentSummary.svelte";
   import { usePage, usePeople } from "../state/context";
   import type { Chat } from "../state/room/chat.svelte";
-  import { plain } from "../text/plain";
   import Icon from "../ui/Icon.svelte";
   import PersonName from "../ui/PersonName.svelte";
+  import { previewOf } from "./preview";
 
   /** A one-line quote of the replied-to message. Clicking it jumps there. */
   let { seq, chat }: { seq: number; chat: Chat } = $props();
@@ -26,7 +26,7 @@
           files={entry.files}
           text={entry.text}
           urlOf={(file, as) => chat.files.url(file, as)}
-        />{/if}{entry.deleted ? t.deleted : entry.call ? language.t.call[entry.call.media] : plain(entry.text)}
+        />{/if}{entry.deleted ? t.deleted : entry.call ? language.t.call[entry.call.media] : previewOf(entry, people)}
     </span>{/if}
 </button>
 

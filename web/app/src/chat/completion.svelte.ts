@@ -5,7 +5,7 @@ import type { BotCommands } from "../state/room/bot-commands.svelte";
 import type { Chat } from "../state/room/chat.svelte";
 import type { RoomChat } from "../state/room/room-chat.svelte";
 import { commandOf, commandsFor } from "../text/bot-command";
-import { mentionQuery } from "../text/mention";
+import { mentionQuery, type Mentionable } from "../text/mention";
 import { suggestRooms } from "../text/room-links";
 import { typedToken } from "../text/typed-token";
 import { beginsWhisper, type Recipient, type WhisperCommand } from "../text/whisper-command";
@@ -26,6 +26,8 @@ export interface Suggestion extends Recipient {
 export interface Composing {
   readonly chat: Chat;
   readonly room: RoomChat | undefined;
+  /** The present name of a user, who may have written under another. */
+  readonly nameOf: (person: Mentionable) => string;
   /** The joined room's other participants. */
   readonly others: readonly Recipient[];
   /** The recipient that the user has chosen for a private message. */
@@ -59,7 +61,9 @@ export class Completion {
 
   readonly mention = $derived.by(() => {
     const { chat, target, command } = this.#composing;
-    return !target && command.kind === "none" ? mentionQuery(chat.draft, this.caret, chat.people) : null;
+    if (target || command.kind !== "none" || !/[@＠]/u.test(chat.draft)) return null;
+    const people = chat.people.map((person) => ({ id: person.id, name: this.#composing.nameOf(person) }));
+    return mentionQuery(chat.draft, this.caret, people);
   });
 
   /** The entries of the `/` menu. */

@@ -1,10 +1,10 @@
 <script lang="ts">
+  import { previewOf } from "../chat/preview";
   import AttachmentSummary from "../files/AttachmentSummary.svelte";
   import { usePlayback } from "../recordings/playback.svelte";
-  import { useConnection, useHome, usePage } from "../state/context";
+  import { useConnection, useHome, usePage, usePeople } from "../state/context";
   import { excerpt } from "../text/excerpt";
   import { fold } from "../text/fold";
-  import { plain } from "../text/plain";
   import { pathOfView, type View } from "../text/view";
   import Icon from "../ui/Icon.svelte";
   import Avatar from "../ui/Avatar.svelte";
@@ -13,6 +13,7 @@
   import PersonName from "../ui/PersonName.svelte";
 
   const { language } = usePage();
+  const profiles = usePeople();
   const home = useHome();
   const connection = useConnection();
   const playback = usePlayback();
@@ -128,7 +129,7 @@
                 files={post.files}
                 text={post.text}
                 urlOf={(file, as) => connection.client?.files.address(file.id, as) ?? ""}
-              />{/if}{#each excerpt(plain(post.text), search.text) as part, i (i)}{#if part.found}<mark>
+              />{/if}{#each excerpt(previewOf(post, profiles), search.text) as part, i (i)}{#if part.found}<mark>
                   {part.text}
                 </mark>{:else}{part.text}{/if}{/each}
           </span>

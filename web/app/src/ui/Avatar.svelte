@@ -24,7 +24,7 @@
   class:speaking
   style:--hue={hue ?? people.hue(person.id)}
   style:--size={size}
-  data-initials={profile?.picture ? "" : initials(person.name)}
+  data-initials={profile?.picture ? "" : initials(people.nameOf(person))}
   aria-hidden="true"
 >
   {#if profile?.picture}<img src={profile.picture} alt="" loading="lazy" />{/if}

@@ -14,7 +14,7 @@
   const { language } = usePage();
   const people = usePeople();
   const id = $derived(userIdOf(person));
-  const name = $derived(person.name);
+  const name = $derived(people.nameOf(person));
   const mark = $derived(people.names.markOf(person));
   const handle = $derived(people.names.handle({ id, name }));
   const role = $derived(ranked ? people.of(id)?.role : undefined);

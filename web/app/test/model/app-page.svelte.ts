@@ -33,7 +33,8 @@ export function openApp(token: string): Page {
     const command = parseWhisper(chat.draft, others);
     const emoji = { expand: (text: string) => text } as unknown as EmojiCatalog;
     const dependencies = { page, connection, people: app.people, emoji, confirm: () => Promise.resolve(false) };
-    return { command, submission: new Submission({ ...composing, command, replace: () => {} }, dependencies) };
+    const editing = { command, nameOf: ({ name }: { name: string }) => name, replace: () => {} };
+    return { command, submission: new Submission({ ...composing, ...editing }, dependencies) };
   };
 
   return {

@@ -10,9 +10,17 @@ export function isMissed({ state }: NonNullable<Post["call"]>): boolean {
   return state === "missed" || state === "cancelled";
 }
 
-export function toPreview({ seq, from, kind, text, files, call }: Post): LatestPost {
+export function toPreview({ seq, from, kind, text, files, call, mentionNames }: Post): LatestPost {
   const short = text.length > PREVIEW_LENGTH ? [...text].slice(0, PREVIEW_LENGTH).join("") : text;
-  return { seq, from, kind, text: short, ...(files && files.length > 0 && { files }), ...(call && { call }) };
+  return {
+    seq,
+    from,
+    kind,
+    text: short,
+    ...(files && files.length > 0 && { files }),
+    ...(call && { call }),
+    ...(mentionNames && { mentionNames }),
+  };
 }
 
 /** Whether the server may have been restored from a backup in between, so that a `seq` names another message. */

@@ -1,9 +1,9 @@
 <script lang="ts">
   import type { InboxEntry } from "@hubbub/client";
   import { untrack } from "svelte";
-  import { useConnection, useHome, usePage } from "../../state/context";
+  import { previewOf } from "../../chat/preview";
+  import { useConnection, useHome, usePage, usePeople } from "../../state/context";
   import { describeFiles } from "../../text/files";
-  import { plain } from "../../text/plain";
   import Avatar from "../../ui/Avatar.svelte";
   import Icon from "../../ui/Icon.svelte";
   import PersonName from "../../ui/PersonName.svelte";
@@ -11,6 +11,7 @@
 
   let { onclose }: { onclose: () => void } = $props();
   const { language } = usePage();
+  const people = usePeople();
   const home = useHome();
   const inbox = new Inbox(useConnection());
   const t = $derived(language.t.inbox);
@@ -71,7 +72,9 @@
               {conversation.kind === "direct" ? t.direct : home.nameOf(conversation)} ·
               {language.when.short(post.time, Date.now())}
             </small>
-            <span class="text" dir="auto">{plain(post.text) || describeFiles(post.files ?? [], language.t.files)}</span>
+            <span class="text" dir="auto">
+              {previewOf(post, people) || describeFiles(post.files ?? [], language.t.files)}
+            </span>
           </span>
         </button>
         <button

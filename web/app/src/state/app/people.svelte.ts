@@ -4,7 +4,7 @@ import { SvelteMap, SvelteSet } from "svelte/reactivity";
 import { en, type Dictionary } from "../../i18n/en";
 import { hueOf } from "../../text/hue";
 import type { Connection } from "./connection.svelte";
-import { Names, type Named } from "./names.svelte";
+import { Names, userIdOf, type Named } from "./names.svelte";
 import type { VoiceClient } from "./voice-client";
 
 /** Lookups within this window are batched. */
@@ -24,6 +24,8 @@ export class People {
   readonly #lent = new SvelteMap<string, PublicProfile>();
   /** Users whose last lookup failed. */
   readonly #failed = new SvelteSet<string>();
+  /** Users who have had an account while they were cached. A ban hides the account, and may reset its name. */
+  readonly #accounts = new SvelteSet<string>();
   readonly #t: () => Dictionary;
   readonly #connection: Connection;
   #queued = new Set<string>();
@@ -39,20 +41,30 @@ export class People {
   /** A user's name as plain text, with what `PersonName` shows beside it. */
   label(person: Named): string {
     const t = this.#t().people;
+    const name = this.nameOf(person);
     const mark = this.names.markOf(person);
-    const notes = [mark && t.marks[mark], this.names.handle(person)].filter((note) => note !== undefined);
-    return notes.length > 0 ? t.marked(person.name, notes.join(" ")) : person.name;
+    const handle = this.names.handle({ id: userIdOf(person), name });
+    const notes = [mark && t.marks[mark], handle].filter((note) => note !== undefined);
+    return notes.length > 0 ? t.marked(name, notes.join(" ")) : name;
   }
 
-  /** A message's author. In a stored message, an account has its present name, as it would after a reload. */
-  authorOf({ user: id, name, seq }: { readonly user: string; readonly name: string; readonly seq?: number }): User {
-    return { id, name: (seq !== undefined && this.accountName(id)) || name };
+  /** An account's present name, however old the data that names it. Other users have the name that is given. */
+  nameOf(person: Named): string {
+    // The room keeps its participants current.
+    const isParticipant = "id" in person && "user" in person;
+    return (!isParticipant && this.accountName(userIdOf(person))) || person.name;
+  }
+
+  /** A message's author. */
+  authorOf({ user: id, name }: { readonly user: string; readonly name: string }): User {
+    return { id, name: this.nameOf({ id, name }) };
   }
 
   /** Undefined for all but accounts, and until loaded. */
   accountName(id: string): string | undefined {
+    if (id === "") return undefined; // a deleted user
     const profile = this.of(id);
-    return profile?.account ? profile.name : undefined;
+    return profile?.account || this.#accounts.has(id) ? profile?.name : undefined;
   }
 
   /** The user's profile color, or their default one. */
@@ -81,7 +93,7 @@ export class People {
   changed(person: Person): void {
     const { login, namesake, name } = this.#cache.get(person.id) ?? {};
     this.#cache.set(person.id, { ...(login && { login }), ...(namesake && { namesake }), ...person });
-    if (person.account) this.names.meetMember();
+    this.#noteAccount(person);
     // Only a lookup says whether another account has the new name.
     if (name !== person.name) this.#enqueue(person.id);
   }
@@ -94,6 +106,12 @@ export class People {
     return () => {
       for (const { id } of profiles) this.#lent.delete(id);
     };
+  }
+
+  #noteAccount({ id, account }: Person): void {
+    if (!account) return;
+    this.#accounts.add(id);
+    this.names.meetMember();
   }
 
   #has(id: string): boolean {
@@ -116,7 +134,7 @@ export class People {
         const found = (await client?.accounts.people(users)) ?? [];
         const people = new Map(found.map((person) => [person.id, person]));
         for (const id of users) this.#cache.set(id, people.get(id) ?? null);
-        if (found.some((person) => person.account)) this.names.meetMember();
+        for (const person of found) this.#noteAccount(person);
       } catch {
         for (const id of [...users, ...this.#queued]) this.#failed.add(id);
         // Show initials for now. The next use retries.
