@@ -152,7 +152,7 @@
   .doorway {
     position: sticky;
     top: calc(100dvh - min(74vh, 620px));
-    align-self: end;
+    align-self: start;
     height: min(74vh, 620px);
     padding-right: 40px;
   }

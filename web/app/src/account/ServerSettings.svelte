@@ -127,9 +127,11 @@
   <FormError text={attempt.problem} />
   {#if again}<SaveBar form={edits} testid="save-server" />
   {:else}
-    <button class="button primary" type="submit" data-testid="save-server" disabled={attempt.busy}>
-      {t.account.link.done}
-    </button>
+    <div class="form-actions">
+      <button class="button primary" type="submit" data-testid="save-server" disabled={attempt.busy}>
+        {t.account.link.done}
+      </button>
+    </div>
   {/if}
 </form>
 
@@ -141,6 +143,14 @@
   p {
     font-size: 0.875rem;
     color: var(--ink-soft);
+  }
+  /* The form is taller than most windows, and its defaults can be accepted as they are. */
+  .form-actions {
+    position: sticky;
+    bottom: 0;
+    margin-block: -12px -16px;
+    padding-block: 12px max(16px, env(safe-area-inset-bottom));
+    background: linear-gradient(transparent, var(--paper) 12px);
   }
   .button {
     min-height: 50px;

@@ -320,6 +320,8 @@
     display: grid;
     grid-template: minmax(0, 1fr) / minmax(0, 1fr);
     min-height: 0;
+    /* The edge under which messages scroll. */
+    border-top: 1px solid var(--line);
   }
   .log {
     overflow: hidden auto;

@@ -6,6 +6,7 @@
   import { useConnection, useHome, usePage, usePeople } from "../state/context";
   import type { Chat } from "../state/room/chat.svelte";
   import { useAuthority } from "../state/use-authority";
+  import { describeFiles } from "../text/files";
   import { plain } from "../text/plain";
   import type { Entry } from "../text/timeline";
   import { pathOfMessage } from "../text/view";
@@ -14,8 +15,10 @@
   import { copy } from "../ui/copy";
   import Icon from "../ui/Icon.svelte";
   import MenuItem from "../ui/MenuItem.svelte";
+  import PersonName from "../ui/PersonName.svelte";
   import ReactionsDialog from "./ReactionsDialog.svelte";
   import { startEdit, startReply } from "./composer-modes";
+  import { previewOf } from "./preview";
 
   interface Props {
     entry: Entry;
@@ -39,6 +42,8 @@
     entry.own || (mayDelete && authority.may("moderate_messages", entry.user, chat.conversation?.room)),
   );
   const t = $derived(page.language.t.chat);
+  const excerpt = $derived(previewOf(entry, people) || describeFiles(entry.files ?? [], page.language.t.files));
+  const label = $derived(t.saidBy(people.label(author), excerpt.slice(0, 80)));
   const quick = ["👍️", "❤️", "😂", "🎉", "😮", "🙏"];
   let asking = $state<"delete" | "preview" | "reactions" | null>(null);
   const deletion = $derived.by(() => {
@@ -98,7 +103,13 @@
 {:else if asking === "reactions"}
   <ReactionsDialog {chat} seq={entry.seq!} mayRemove={mayDelete && mayWrite} {onclose} />
 {:else}
-  <ContextMenu {at} label={t.more} testid="message-menu" {onclose}>
+  <ContextMenu {at} {label} testid="message-menu" {onclose}>
+    {#snippet heading()}
+      <blockquote data-testid="menu-message">
+        <strong class="cut"><PersonName person={author} /></strong>
+        <p dir="auto">{excerpt}</p>
+      </blockquote>
+    {/snippet}
     {#if chat.kept && mayWrite}
       <div class="quick" role="group" aria-label={t.react}>
         {#each quick as emoji (emoji)}
@@ -177,6 +188,25 @@
 {/if}
 
 <style>
+  blockquote {
+    margin: 0 0 8px;
+    padding: 10px 14px;
+    border-radius: var(--radius);
+    background: var(--paper);
+    line-height: 1.35;
+  }
+  strong {
+    display: block;
+  }
+  p {
+    display: -webkit-box;
+    -webkit-box-orient: vertical;
+    -webkit-line-clamp: 3;
+    line-clamp: 3;
+    overflow: hidden;
+    overflow-wrap: anywhere;
+    color: var(--ink-soft);
+  }
   .quick {
     display: flex;
     justify-content: space-between;

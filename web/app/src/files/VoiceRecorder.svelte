@@ -208,7 +208,7 @@
   {onkeydown}
   oncontextmenu={(event) => event.preventDefault()}
 >
-  <Icon name={recorded ? "send" : recording && !held ? "check" : "microphone"} size={recorded ? 20 : 22} />
+  <Icon name={recorded ? "send" : recording && !held ? "check" : "waveform"} size={recorded ? 20 : 22} />
 </button>
 {#if held && recording}<span class="lock" aria-hidden="true">
     <Icon name="up" size={16} />

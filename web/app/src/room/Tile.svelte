@@ -236,7 +236,7 @@
 <style>
   .tile {
     /* The speaking ring's extent: less than the gap between tiles and above the caption. */
-    --reach: min(9px, var(--gap, 20px) / 2 - 1px);
+    --reach: min(9px, var(--gap, 20px) / 2 - 4px);
     --shape: 50%;
     /* The inset of the chips. */
     --corner: 3%;
@@ -244,7 +244,7 @@
     transition: opacity 0.4s;
   }
   .compact {
-    --reach: min(5px, var(--gap, 20px) / 2 - 1px);
+    --reach: min(5px, var(--gap, 20px) / 2 - 4px);
   }
   /* A speech bubble, so that speaking shows by shape as well as color. */
   .speaking:not(.pane) {

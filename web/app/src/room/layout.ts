@@ -16,8 +16,8 @@ export const caption = 36;
 
 /** A tile's height including its caption. */
 export const rowHeight = (tile: number, aspect = portraitAspect) => tile / aspect + caption;
-/** Gaps between tiles, wide enough for two speaking rings. */
-export const gaps = (width: number) => (width < 520 ? { column: 14, row: 8 } : { column: 22, row: 12 });
+/** Gaps between tiles, wide enough for two speaking rings and a space between them. */
+export const gaps = (width: number) => (width < 520 ? { column: 20, row: 8 } : { column: 22, row: 12 });
 /** Maximum tile widths in CSS pixels. */
 const maxTileWidth = { portraits: 200, videos: 800 };
 
