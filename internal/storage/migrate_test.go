@@ -11,6 +11,7 @@ import (
 	"hubbub/internal/storage"
 	"hubbub/service/chat/conversation/postdb"
 	"hubbub/service/user/accounts/accountdb"
+	"hubbub/service/user/invitecodes/codedb"
 	"hubbub/service/voice/roomcatalog/roomdb"
 	"hubbub/test/helpers/database"
 )
@@ -225,5 +226,26 @@ func TestMigrationKeepsDevicesSignedIn(t *testing.T) {
 		ended, err := store.RemoveDevicesOf(t.Context(), accountdb.OIDCSubject{})
 		require.NoError(t, err)
 		require.Empty(t, ended, "no provider has signed them in")
+	})
+}
+
+func TestUpgradeAddsInviteCodesAndKeepsInvitations(t *testing.T) {
+	withOldSchema(t, 131, func(t *testing.T, at storage.Location, old *storage.DB) {
+		database.Exec(t, old, `INSERT INTO grants (room, id, kind, created_at)
+			VALUES ('tea', 'inv_1', 'invitation', 1)`)
+		require.NoError(t, old.Close())
+
+		db := database.Open(t, at)
+		require.Equal(t, 1, database.Count(t, db, "grants"))
+		const year = 366 * 24 * 60 * 60 * 1000 // needs more than 32 bits
+		want := codedb.Row{
+			ID: "hash", Unsigned: "a.b", Invitation: "inv_2", Room: "tea", Creator: "ada", TTL: year, Expires: 57 * year,
+		}
+		require.NoError(t, db.Write(t.Context(), func(q storage.Querier) error {
+			return codedb.Insert(t.Context(), q, want, "")
+		}))
+		got, _, err := codedb.Find(t.Context(), db, want.ID)
+		require.NoError(t, err)
+		require.Equal(t, want, got)
 	})
 }
