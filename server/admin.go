@@ -21,6 +21,7 @@ func addModeration(b *base, users userArea, rooms roomArea, endpoint *signaling.
 		SetSpeech:     rooms.catalog.SetSpeech,
 		Tokens:        b.tokens,
 		Grants:        users.grants,
+		Codes:         users.codes,
 		CreatedAt:     rooms.catalog.CreatedAt,
 		InvitationKey: endpoint.Auth().InvitationKey,
 		AddressesOf:   users.directory.AddressesOf,

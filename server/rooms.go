@@ -129,6 +129,7 @@ func addLobby(
 		List:             rooms.catalog,
 		IsPersistent:     rooms.catalog.IsPersistent,
 		Preview:          rooms.live.Preview,
+		Invitation:       endpoint.Auth().Invitation,
 		JoinRequest:      sessions.JoinRequest,
 		WaitingBroadcast: media.broadcasts.Waiting,
 		IsBot:            users.access.IsBot,

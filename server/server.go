@@ -59,6 +59,7 @@ func New(cfg Config) *Server {
 		AdmitToCall: voice.calls.Admit,
 		Access:      users.access,
 		Invitations: users.grants,
+		InviteCodes: users.codes,
 		Accounts:    accounts.devices,
 		Bans:        accounts.bans,
 		NameFor:     users.access.NameFor,

@@ -9,6 +9,7 @@ import (
 	"hubbub/service/admin/timeouts"
 	"hubbub/service/user/directory"
 	"hubbub/service/user/groups"
+	"hubbub/service/user/invitecodes"
 	"hubbub/service/user/permissions"
 	"hubbub/service/user/privacy"
 	"hubbub/service/user/userstate"
@@ -23,6 +24,7 @@ type userArea struct {
 	groups    *groups.Service
 	access    *access.Checker
 	grants    *grants.Table
+	codes     *invitecodes.Codes
 }
 
 func newUsers(b *base) userArea {
@@ -51,6 +53,9 @@ func newUsers(b *base) userArea {
 		Log:    b.log,
 	})
 	b.addWriteBuffer("revoked invitations", area.grants.Unsaved)
+	area.codes = invitecodes.New(b.ctx, invitecodes.Config{
+		DB: b.cfg.Storage, Tokens: b.tokens, Grants: area.grants, Tasks: b.tasks, Log: b.log,
+	})
 	area.groups = groups.New(groups.Config{
 		DB:      b.cfg.Storage,
 		Records: store,
@@ -62,7 +67,7 @@ func newUsers(b *base) userArea {
 	})
 	b.audit.NameGroupsWith(area.groups.Name)
 	if b.hasDatabase() {
-		b.add(users.Module(), area.privacy.Module(), area.groups.Module())
+		b.add(users.Module(), area.privacy.Module(), area.groups.Module(), area.codes.Module())
 	}
 	return area
 }

@@ -33,6 +33,7 @@ type Auth struct {
 	bans     Bans     // nil without a database
 
 	invitations Invitations
+	codes       InviteCodes
 
 	storedName func(ctx context.Context, user string) (string, error) // see [Features]
 }
@@ -71,6 +72,9 @@ type credentials struct {
 // byToken authenticates the client's token or, failing that, its cookie. given is false if neither is present or
 // applicable.
 func (a *Auth) byToken(ctx context.Context, by credentials) (who identity.Identity, given bool, err error) {
+	if by.token, err = a.expand(ctx, by.token, by.network); err != nil {
+		return who, true, err
+	}
 	if who, invited := a.invited(ctx, by); invited {
 		return who, true, nil
 	}
@@ -112,13 +116,8 @@ func (a *Auth) invited(ctx context.Context, by credentials) (who identity.Identi
 		return who, false
 	}
 	who, err := a.accounts.Authenticate(ctx, by.cookie, by.network)
-	if created, found := a.catalog.CreatedAt(t.Grants.Room); err == nil && found &&
-		a.invitations.Opens(t.Grants, t.Grants.Room, created) &&
-		a.invitations.CheckInvitation(t.Grants, policy.Invite) == nil {
-		var added bool
-		if added, err = a.catalog.Redeem(ctx, who.User, t.Grants); added {
-			a.invitations.UseInvitation(t.Grants, t.Expires, who)
-		}
+	if err == nil {
+		err = a.redeem(ctx, who, t)
 	}
 	if err != nil {
 		a.log.Debug("invitation not added to account, continuing as guest", "room", t.Grants.Room, "err", err)
@@ -144,5 +143,5 @@ func (a *Auth) AuthenticateEndpoint(
 
 func (a *Auth) isInvitation(token string) bool {
 	_, is := a.tokens.InvitedTo(token, a.InvitationKey())
-	return is
+	return is || identity.IsInviteCode(token)
 }

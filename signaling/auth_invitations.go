@@ -2,6 +2,7 @@ package signaling
 
 import (
 	"context"
+	"net/netip"
 	"time"
 
 	"hubbub/api/identity"
@@ -26,6 +27,35 @@ func (a *Auth) checkInvitation(who identity.Identity, action policy.Action) erro
 		return wire.Unauthorized("the invitation is not valid: %s", objects.ErrorOf(err).Message)
 	}
 	return nil
+}
+
+// Invitation returns the content of an invitation or its code, or a protocol error unless it admits new guests. It does
+// not count as a use. network is charged for the lookup.
+func (a *Auth) Invitation(ctx context.Context, token string, network netip.Prefix) (identity.Token, error) {
+	signed, err := a.expand(ctx, token, network)
+	if err != nil {
+		return identity.Token{}, err
+	}
+	t, is := a.tokens.InvitedTo(signed, a.InvitationKey())
+	if !is {
+		return identity.Token{}, wire.Unauthorized("the invitation is not valid: it is unknown or has expired")
+	}
+	return t, a.checkInvitation(identity.Identity{Guest: true, Grants: t.Grants}, policy.Invite)
+}
+
+// redeem gives an account a role in the persistent room of an invitation, if that still works.
+func (a *Auth) redeem(ctx context.Context, who identity.Identity, t identity.Token) error {
+	created, persistent := a.catalog.CreatedAt(t.Grants.Room)
+	works := persistent && a.invitations.Opens(t.Grants, t.Grants.Room, created) &&
+		a.invitations.CheckInvitation(t.Grants, policy.Invite) == nil
+	if !works {
+		return nil
+	}
+	added, err := a.catalog.Redeem(ctx, who.User, t.Grants)
+	if added {
+		a.invitations.UseInvitation(t.Grants, t.Expires, who)
+	}
+	return err
 }
 
 // RecheckInvitations has the sessions by invitation checked soon. It does not block.

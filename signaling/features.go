@@ -28,6 +28,7 @@ type Features struct {
 	AdmitToCall func(ctx context.Context, c *online.Client, room string, takeOver bool) error
 	Access      caller.Guard
 	Invitations Invitations
+	InviteCodes InviteCodes
 	// Accounts and Bans are nil without a database.
 	Accounts Accounts
 	Bans     Bans

@@ -15,7 +15,7 @@ import (
 )
 
 type connectParams struct {
-	// An access token, an invitation or a device token.
+	// An access token, an invitation or its code, or a device token.
 	Token string `json:"token,omitempty"`
 	// A guest's display name.
 	Name *string `json:"name,omitempty"`
@@ -200,7 +200,11 @@ type renewResult struct {
 func renew(ctx context.Context, c *request, in renewParams) (any, error) {
 	s := c.session
 	if c.server.sessions.tokens.HaveTokens() && s.Device == "" {
-		byToken, err := c.server.sessions.tokens.ByToken(in.Token, s.User.Name)
+		token, err := c.server.auth.expand(ctx, in.Token, c.network)
+		if err != nil {
+			return nil, err
+		}
+		byToken, err := c.server.sessions.tokens.ByToken(token, s.User.Name)
 		if err != nil {
 			return nil, err
 		}

@@ -37,6 +37,8 @@ func (s *Server) ownModules() []module.Module {
 			serve[struct{}]("leave", policy.Attend, leave, wire.NeedsConnection),
 			serve[participantResult]("update", policy.Attend, update, wire.NeedsConnection),
 			serve[struct{}]("rotate_keys", policy.Attend, rotateKeys, wire.NeedsConnection),
+			caller.Serve[acceptInvitationResult](
+				"accept_invitation", policy.Attend, s.auth.acceptInvitation, wire.UsesDatabase),
 		},
 		Notifications: append(objects.Notifications(), noticeVoiceMoved.Spec()),
 	}, {

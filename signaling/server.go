@@ -148,6 +148,7 @@ func (s *Server) Sessions() *Sessions { return s.sessions }
 func (s *Server) Install(f Features) {
 	s.features = f
 	s.auth.accounts, s.auth.bans, s.auth.invitations = f.Accounts, f.Bans, f.Invitations
+	s.auth.codes = f.InviteCodes
 	s.auth.storedName, s.sessions.erasing = f.StoredName, f.Erasing
 	s.modules = append(s.ownModules(), f.Modules...)
 	s.methods = make(map[string]caller.Method)

@@ -360,7 +360,7 @@ type CommandEvent struct {
 // ConnectParams is the params of connect. It authenticates a client by a token, a guest name, or the resume token of an
 // earlier connect.
 type ConnectParams struct {
-	// An access token, an invitation or a device token.
+	// An access token, an invitation or its code, or a device token.
 	Token string `json:"token,omitempty"`
 	// A guest's display name.
 	Name string `json:"name,omitempty"`
@@ -1001,7 +1001,7 @@ type Order struct {
 	Reason string `json:"reason,omitempty"`
 }
 
-// OutsideView is the protocol's Door. A room's pre-join info.
+// OutsideView is the result of preview_room. A room's pre-join info.
 type OutsideView struct {
 	// The name to pass to `join`. It differs from the requested name if an occupied room matches it except for case.
 	Room string `json:"room"`

@@ -138,6 +138,9 @@ func (p *pendingAudit) addDetails(params map[string]json.RawMessage) {
 
 // complete records a request that has succeeded.
 func (l *Log) complete(p *pendingAudit, result any) {
+	if p.only != "" && !isSet(valueAt(result, p.only)) {
+		return
+	}
 	if p.target != "" {
 		p.Target = textAt(result, p.target)
 	}
@@ -155,12 +158,17 @@ func (l *Log) complete(p *pendingAudit, result any) {
 
 // textAt returns the string at a dotted path in the JSON of v, or "".
 func textAt(v any, path string) (text string) {
+	_ = json.Unmarshal(valueAt(v, path), &text)
+	return text
+}
+
+// valueAt returns what is at a dotted path in the JSON of v, or nil.
+func valueAt(v any, path string) json.RawMessage {
 	value, _ := json.Marshal(v) // it was sent as the response
 	for name := range strings.SplitSeq(path, ".") {
 		var fields map[string]json.RawMessage
 		_ = json.Unmarshal(value, &fields)
 		value = fields[name]
 	}
-	_ = json.Unmarshal(value, &text)
-	return text
+	return value
 }

@@ -9,6 +9,7 @@ type auditRule struct {
 	inRoom    bool   // without `room`, it applies to the caller's room
 	target    string // the path of the target's user ID in the result, as in "bot.id"
 	result    string // the path of a string in the result to record, under its first name
+	only      string // a field that must be true in the result; empty: always
 	members   bool   // its lists of users are recorded in full, so that `audit_log {user}` finds each
 	anonymous bool   // the entry names neither its actor nor its target, who may be the log's reader
 	each      bool   // each of `users` is the target of an entry
@@ -69,6 +70,7 @@ func auditRules() map[string][]auditRule {
 		"make_link":     {{action: "link.created", details: "kind rooms uses ttl"}},
 		"remove_link":   {{action: "link.revoked", details: "link"}},
 		"invite":        {{action: "link.room_invitation", details: "ttl", inRoom: true}},
+		"invite_link":   {{action: "link.room_invitation", details: "ttl", inRoom: true, only: "created"}},
 		"revoke_grants": {{action: "link.revoked", details: "grants invitations"}},
 		"adopt_grants":  {{action: "link.adopted", details: "grants"}},
 		"change_server": {

@@ -40,38 +40,69 @@ type inviteResult struct {
 // invite creates a token that admits its bearer to a room. It requires a host or a token with `admin`, unless the room
 // is `inviting`. The token admits guests only while its creator may invite.
 func (s *Service) invite(ctx context.Context, c caller.Request, in inviteParams) (any, error) {
-	ttl := defaultInvitation
-	if in.TTL != nil {
-		ttl = *in.TTL
-	}
-	if ttl < minInvitation || ttl > maxInvitation {
-		return nil, wire.Invalid("ttl is %d, must be %d to %d ms", ttl, minInvitation, maxInvitation)
+	ttl, err := lifetimeOf(in.TTL, defaultInvitation)
+	if err != nil {
+		return nil, err
 	}
 	name, _ := in.Target(c.Caller)
+	if needed, err := s.needsInvitation(name); !needed {
+		return inviteResult{}, err
+	}
+	token, made, err := s.createInvitation(ctx, c, name, ttl)
+	if err != nil {
+		return nil, err
+	}
+	return inviteResult{Token: token, Expires: made.Expires.UnixMilli(), ID: made.Grants.ID}, nil
+}
+
+// lifetimeOf checks a requested lifetime, in milliseconds.
+func lifetimeOf(requested *int, byDefault int) (int, error) {
+	if requested == nil {
+		return byDefault, nil
+	}
+	if *requested < minInvitation || *requested > maxInvitation {
+		return 0, wire.Invalid("ttl is %d, must be %d to %d ms", *requested, minInvitation, maxInvitation)
+	}
+	return *requested, nil
+}
+
+// needsInvitation returns false if a room's address admits guests, or with an error if nothing does.
+func (s *Service) needsInvitation(name string) (bool, error) {
 	if room.IsCall(name) {
-		return nil, wire.Forbidden("nobody can be invited to a call")
+		return false, wire.Forbidden("nobody can be invited to a call")
 	}
-	moderates := c.RankIn(name) >= policy.RoomHost
-	if s.cfg.Tokens.HaveGuests() && !s.cfg.Catalog.NeedsInvitation(name) {
-		return inviteResult{}, nil
+	return !s.cfg.Tokens.HaveGuests() || s.cfg.Catalog.NeedsInvitation(name), nil
+}
+
+// limitExpiry ends an invitation with its creator's session, unless they moderate the room. Otherwise guests could stay
+// for ever by inviting themselves again.
+func limitExpiry(c caller.Caller, name string, wanted time.Time) time.Time {
+	isLimited := c.RankIn(name) < policy.RoomHost || c.Grants.Confined
+	if isLimited && !c.Expires.IsZero() && c.Expires.Before(wanted) {
+		return c.Expires
 	}
+	return wanted
+}
+
+// createInvitation signs and lists an invitation, and returns its token and content.
+func (s *Service) createInvitation(
+	ctx context.Context, c caller.Request, name string, ttl int,
+) (token string, made identity.Token, err error) {
 	own := s.cfg.InvitationKey() // signs where there are no API keys
 	if len(own) == 0 && !s.cfg.Tokens.HaveTokens() {
-		return nil, wire.Unavailable("database unavailable")
+		return "", made, wire.Unavailable("database unavailable")
 	}
 	// Tokens have one-second resolution, so round up.
 	expires := time.Now().Add(time.Duration(ttl)*time.Millisecond + time.Second - 1).Truncate(time.Second)
-	if end := c.Expires; (!moderates || c.Grants.Confined) && !end.IsZero() && end.Before(expires) {
-		expires = end // otherwise guests could stay for ever by inviting themselves again
-	}
+	expires = limitExpiry(c.Caller, name, expires)
 	claims := identity.InvitationTo(name, s.cfg.Catalog.IssueTime(name))
 	claims.By, claims.Created = c.ActingFor(name), s.cfg.Grants.IssueTime(name)
 	if c.IsInvited() { // they pass on what they were given
 		claims.Via, claims.From = cmp.Or(c.Grants.Via, c.Grants.By), cmp.Or(c.Grants.From, c.Grants.ID)
 	}
-	token, err := s.cfg.Tokens.Invite(claims, expires, own)
+	token, err = s.cfg.Tokens.Invite(claims, expires, own)
 	if err != nil {
-		return nil, err
+		return "", made, err
 	}
 	claims.ID = identity.InvitationID(token)
 	backend := c.Key || claims.By.Admin
@@ -83,11 +114,11 @@ func (s *Service) invite(ctx context.Context, c caller.Request, in inviteParams)
 		backend,
 	)
 	if err != nil {
-		return nil, err
+		return "", made, err
 	}
 	if stored {
 		s.cfg.Catalog.Log(name, c.Identity, "invite", "")
 	}
 	c.LogAction("invited", "room", name, "by", c.User.ID, "until", expires)
-	return inviteResult{Token: token, Expires: expires.UnixMilli(), ID: claims.ID}, nil
+	return token, identity.Token{Expires: expires, Grants: claims}, nil
 }

@@ -5,6 +5,7 @@ package moderation
 
 import (
 	"context"
+	"net/netip"
 	"time"
 
 	"hubbub/api/caller"
@@ -50,8 +51,18 @@ type Catalog interface {
 	NeedsInvitation(name string) bool
 	// IssueTime returns the time to put in a new invitation to a room.
 	IssueTime(name string) time.Time
+	// HasRemovalsSince reports whether an invitation gives some user no role, because theirs was removed after it.
+	HasRemovalsSince(invitation identity.Grants) bool
 	// Log adds an entry to a room's log in the background.
 	Log(name string, by identity.Identity, action, detail string)
+}
+
+// Codes stores the short form of invitations. Its methods wait for the database. Lifetimes are in milliseconds.
+type Codes interface {
+	// Newest returns a user's last invitation to a room that has a code, or "". The error is a protocol error.
+	Newest(ctx context.Context, user, room string, serverKey []byte) (token string, ttl int, _ error)
+	// Shorten returns the code of a new invitation, or its token if that cannot be stored.
+	Shorten(ctx context.Context, token string, of identity.Token, ttl int, network netip.Prefix) string
 }
 
 // Mutes stores the server mutes of persistent rooms.
@@ -104,6 +115,7 @@ type Config struct {
 	Quality Quality
 	Tokens  *identity.Tokens
 	Grants  *grants.Table
+	Codes   Codes
 	// SetSpeech checks the caller's authority. Its continuation stores a persistent room's language and vocabulary,
 	// unless they are nil.
 	SetSpeech func(
@@ -141,6 +153,7 @@ func (s *Service) Module() module.Module {
 			caller.ServeInline[moderationResult]("close_room", policy.Moderate, s.closeRoom),
 			caller.ServeInline[objects.Interior]("inspect_room", policy.Moderate, s.inspectRoom, wire.LargeResponse),
 			caller.ServeInline[inviteResult]("invite", policy.Invite, s.invite),
+			caller.ServeInline[inviteLinkResult]("invite_link", policy.Invite, s.inviteLink),
 		},
 		Notifications: []wire.NotificationSpec{noticeMuted.Spec()},
 	}

@@ -20,6 +20,8 @@ import (
 type Catalog interface {
 	// Admit returns a protocol error unless the user may enter a room.
 	Admit(name string, who identity.Identity, network netip.Prefix) error
+	// WasRemovedSince reports whether a user's role was revoked after an invitation, which then gives them none.
+	WasRemovedSince(user string, invitation identity.Grants) bool
 	// ViewOf returns the pre-join info of a room with the given participants.
 	ViewOf(name string, participants int, users []identity.User) roomcatalog.View
 	// Occupied returns the occupied persistent rooms that a user can join now, fullest first.
@@ -46,6 +48,8 @@ type Config struct {
 	IsPersistent func(name string) bool
 	// Preview describes a room on any node, or returns the error with which it would refuse the request.
 	Preview func(ctx context.Context, name string, who room.JoinRequest) (live.Preview, error)
+	// Invitation returns the content of an invitation that works, or a protocol error. network is charged for a lookup.
+	Invitation func(ctx context.Context, token string, network netip.Prefix) (identity.Token, error)
 	// JoinRequest returns how a user would join a room.
 	JoinRequest func(name string, who identity.Identity, network netip.Prefix) room.JoinRequest
 	// WaitingBroadcast returns the broadcast state of an empty room.
@@ -64,7 +68,7 @@ type Service struct{ cfg Config }
 // New creates a Service.
 func New(cfg Config) *Service { return &Service{cfg: cfg} }
 
-// Module returns the rooms method and the routes for visitors.
+// Module returns the methods and the routes for visitors.
 func (s *Service) Module() module.Module {
 	preJoin := wire.RouteOf[doorQuery, struct{}, roomcatalog.View]("GET /v1/door", policy.Attend, s.preJoin)
 	occupied := wire.RouteOf[struct{}, struct{}, lobbyResult]("GET /v1/rooms", policy.Attend, s.occupied)
@@ -72,6 +76,7 @@ func (s *Service) Module() module.Module {
 		Topic: "Rooms",
 		Methods: []caller.Method{
 			caller.ServeInline[roomcatalog.ListResult]("rooms", policy.ListRooms, s.listRooms, wire.LargeResponse),
+			caller.Serve[roomcatalog.View]("preview_room", policy.Attend, s.previewRoom),
 		},
 		Routes: []wire.Route{preJoin, occupied},
 		Mount: func(mux *caller.Mux) {

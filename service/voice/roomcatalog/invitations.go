@@ -37,14 +37,37 @@ func (r *Rooms) revocationTime(of int64, user string) time.Time {
 	return at
 }
 
+// WasRemovedSince reports whether a user's role was revoked after an invitation, which then gives them none. It does
+// not block.
+func (r *Rooms) WasRemovedSince(user string, invitation identity.Grants) bool {
+	e := r.current.Load().byName[invitation.Room]
+	return e != nil && e.wasRemovedSince(user, invitation)
+}
+
+// HasRemovalsSince reports whether [Rooms.WasRemovedSince] is true for any user. It does not block.
+func (r *Rooms) HasRemovalsSince(invitation identity.Grants) bool {
+	e := r.current.Load().byName[invitation.Room]
+	if e == nil {
+		return false
+	}
+	for user := range e.people {
+		if e.wasRemovedSince(user, invitation) {
+			return true
+		}
+	}
+	return false
+}
+
+func (e *entry) wasRemovedSince(user string, invitation identity.Grants) bool {
+	d, found := e.people[user]
+	return found && d.Role == "" && d.At.UnixMilli() > invitation.Issued
+}
+
 // Redeem is [Rooms.Invite] for a verified invitation. It does nothing for a user whose role was revoked after the
 // invitation's issue time, or at all if it has none.
 func (r *Rooms) Redeem(ctx context.Context, who identity.User, invitation identity.Grants) (added bool, _ error) {
 	e := r.current.Load().byName[invitation.Room]
-	if e == nil || !e.isOpenTo(who.ID) {
-		return false, nil
-	}
-	if d, found := e.people[who.ID]; found && d.Role == "" && d.At.UnixMilli() > invitation.Issued {
+	if e == nil || !e.isOpenTo(who.ID) || e.wasRemovedSince(who.ID, invitation) {
 		return false, nil
 	}
 	err := r.Invite(

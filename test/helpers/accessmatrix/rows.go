@@ -67,6 +67,8 @@ func Rows() []Row {
 		{Name: "GET /v1/rooms", Want: anyone, Private: "vault"},
 		{Name: "GET /v1/door", Path: "/v1/door?room=vault", Want: readers(403), Private: "bystander"},
 		{Name: "GET /v1/door", Path: "/v1/door?room=VAULT", Want: anyone, Private: "bystander"},
+		{Name: "preview_room", Params: vault, Want: readers(403), Private: "bystander"},
+		{Name: "accept_invitation", Params: `{"token":"forged"}`, Want: accounts(401)},
 		{Name: "people", Params: `{"users":["BYSTANDER"]}`, Want: anyone},
 		{Name: "people", Params: `{"search":"by"}`, Want: outcomes{403}},
 
@@ -359,6 +361,7 @@ func Rows() []Row {
 		{Name: "set_room_role", Params: `{"room":"vault","user":"BYSTANDER","role":"listener"}`, Want: hosts},
 		{Name: "chat", Params: `{"room":"vault","text":"hush, an announcement"}`, Want: moderators},
 		{Name: "invite", Params: vault, Want: moderators},
+		{Name: "invite_link", Params: vault, Want: moderators},
 		{Name: "allow_inviting", Params: `{"room":"vault","allowed":false}`, Want: moderators},
 		{Name: "lock", Params: `{"room":"vault","locked":true}`, Want: moderators},
 		{Name: "moderate", Params: `{"room":"vault","user":"BYSTANDER","action":"mute"}`, Want: moderators},

@@ -43,6 +43,7 @@ func roomProbes() []probe {
 		{name: "mute_everyone", params: room, right: moderating},
 		{name: "allow_inviting", params: room + `,"allowed":false`, right: moderating},
 		{name: "invite", params: room, right: inviting},
+		{name: "invite_link", params: room, right: inviting},
 		{
 			name: "invite", params: room, right: asHost(present.or(hosts), inviting.stoppedBy),
 			before: byBoss("allow_inviting", room+`,"allowed":true`),

@@ -29,6 +29,8 @@ func sessionProbes() []probe {
 		{name: "GET /v1/rooms", right: always},
 		// Without the session, the server knows a guest by the invitation or the guest token.
 		{name: "GET /v1/door", path: "/v1/door?room=tea", right: reading},
+		{name: "preview_room", params: `"room":"tea"`, right: reading},
+		{name: "accept_invitation", params: `"token":"forged"`, right: always, only: accounts, passes: 401},
 
 		{name: "join", params: `"room":"tea"`, right: reading, also: also(policy.Enter), after: reseat},
 		{name: "leave", right: always, after: reseat},

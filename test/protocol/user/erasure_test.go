@@ -144,6 +144,8 @@ func useStoredFeatures(device *browser, user, other *person) {
 		{user, "timeout", object{"user": "stranger", "duration": 3_600_000}},
 		{user, "ban_user", object{"user": "spammer"}},
 		{user, "make_link", object{"kind": "invite"}},
+		{user, "make_room", object{"name": "den", "enter": "members"}},
+		{user, "invite_link", object{"room": "den"}},
 		{user, "make_bot", object{"name": "Clock"}},
 		{user, "make_remote_token", object{}},
 		{user, "set_quiet_hours", object{"quiet": object{"from": 60, "to": 120, "zone": "UTC"}}},
