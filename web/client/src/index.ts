@@ -23,6 +23,7 @@ export { hasRoomKey, redactRoomKeys, withoutRoomKeys } from "./keylink/find.js";
 export { secretIn, type SecretKind } from "./keylink/secret-links.js";
 export { guardRoomKey } from "./keylink/known-keys.js";
 export { parseRoomLink, type RoomLink } from "./keylink/room-link.js";
+export { isInviteCode } from "./core/token-claims.js";
 export { HubbubError } from "./core/errors.js";
 export { lookAround, lookAt, lookInside } from "./connection/http.js";
 export { openSocket } from "./connection/socket.js";
@@ -74,6 +75,7 @@ export type {
   Insider,
   Interior,
   Invitation,
+  InviteLink,
   Invited,
   LastingRoom,
   LatestPost,
@@ -127,7 +129,7 @@ export type { Admin, AuditQuery } from "./admin.js";
 export type { CheckFinding, CheckResult, DataCheck } from "./core/protocol.js";
 export type { AuditEntry, LiveParticipant, LiveRoom, LoadSample, NodeStatus, ServerStatus } from "./core/protocol.js";
 export type { BotChange, Bots, MadeBot } from "./bots.js";
-export type { LastingRooms, RoomSettings } from "./lasting-rooms.js";
+export type { InviteLinkOptions, LastingRooms, RoomSettings } from "./lasting-rooms.js";
 export { PermissionSet } from "./permissions.js";
 export type { Action, ActionTarget } from "./permissions.js";
 export { OwnState } from "./own-state.js";

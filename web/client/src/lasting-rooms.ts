@@ -1,7 +1,9 @@
 import type {
   AffectedGrants,
+  Door,
   RoomAccess,
   Invitation,
+  InviteLink,
   LastingRoom,
   Role,
   RoomLogEntry,
@@ -46,6 +48,13 @@ export interface RoomSettings {
   slowMode?: number;
 }
 
+export interface InviteLinkOptions {
+  /** The lifetime in milliseconds, at most 366 days. By default any link is reused, and a new one lasts a week. */
+  ttl?: number;
+  /** `reuse`, the default, creates a link only if the user has none. `new` always does, and `existing` never. */
+  mode?: "reuse" | "new" | "existing";
+}
+
 const read = { repeat: true };
 const once = { repeat: false };
 
@@ -87,6 +96,27 @@ export class LastingRooms {
   /** Creates an invitation valid for `ttl` milliseconds: a day by default, at most 366 days. */
   async invite(room: string, ttl?: number): Promise<Invitation> {
     return this.#request("invite", { room, ...(ttl !== undefined && { ttl }) }, read);
+  }
+
+  /**
+   * Returns the user's invitation to a room as a short code for `/r/ROOM#token=CODE`, also for an ephemeral room. With
+   * the mode `existing`, it rejects with `not_found` if they have none.
+   */
+  async inviteLink(room: string, options: InviteLinkOptions = {}): Promise<InviteLink> {
+    return this.#request("invite_link", { room, ...options }, read);
+  }
+
+  /**
+   * Describes a room as the user would find it after opening its link, without using the invitation `token`. Anyone may
+   * call it. Rejects as joining would, or with `unauthorized` for an invitation that does not work.
+   */
+  async preview(room: string, token?: string): Promise<Door> {
+    return this.#request("preview_room", { room, ...(token !== undefined && { token }) }, read);
+  }
+
+  /** Gives any signed-in user the access of an invitation, on the same connection. Resolves to the room's name. */
+  async acceptInvitation(token: string): Promise<string> {
+    return (await this.#request("accept_invitation", { token }, read)).room;
   }
 
   /** Lists who can read or hear the room and why, 200 from `offset`, and the ways into it. */

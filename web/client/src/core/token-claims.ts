@@ -1,5 +1,11 @@
-/** Reads the claims of a JWT without verifying them. Undefined for any other text. */
+/** Whether a token is the short form of an invitation. The form is that of api/identity/invite_code.go. */
+export function isInviteCode(token: string): boolean {
+  return /^[\dA-Za-z]{22}$/u.test(token);
+}
+
+/** Reads the claims of a JWT without verifying them. An invite code names nobody. Undefined for any other text. */
 export function claimsOf(token: string): { name?: string; sub?: string } | undefined {
+  if (isInviteCode(token)) return {};
   try {
     const bytes = Uint8Array.from(atob(token.split(".")[1]!.replaceAll("-", "+").replaceAll("_", "/")), (byte) =>
       byte.charCodeAt(0),

@@ -1,4 +1,5 @@
 import type { Credentials } from "../core/credentials.js";
+import { isInviteCode } from "../core/token-claims.js";
 import { decode } from "./crypto/bytes.js";
 import { normalizeName } from "./declaration.js";
 
@@ -34,7 +35,7 @@ export class OwnName {
   /** Returns our name, given what the roster calls us. */
   resolve(announced: string): string {
     const { name, token, signedIn } = this.#credentials();
-    const claims = token === undefined ? {} : claimsOf(token);
+    const claims = token === undefined || isInviteCode(token) ? {} : claimsOf(token);
     const given = typeof claims?.name === "string" ? claims.name : name;
     const chosen = given === undefined ? undefined : normalizeName(given);
     if (this.#current === undefined) {
