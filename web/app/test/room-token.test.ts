@@ -1,9 +1,10 @@
 import { expect, test, vi } from "vitest";
-import { hideInvitation, renewsToken, takeToken } from "../src/text/access-token";
+import { hideInvitation, readToken, renewsToken, takeToken } from "../src/text/access-token";
 import { takeTokenForRoom } from "../src/text/room-token";
 
 const tokenOf = (claims: object) => `a.${btoa(JSON.stringify(claims))}.c`;
 const invitation = tokenOf({ hubbub: { room: "vault" } });
+const code = "0123456789abcdefABCDEF";
 
 test.each([
   ["/r/vault", invitation, undefined, true],
@@ -15,6 +16,17 @@ test.each([
   const url = new URL(path, "http://localhost") as unknown as Location;
   const storage = { getItem: () => token } as unknown as Storage;
   expect(takeTokenForRoom(resumed, url, storage)).toBe(used ? token : undefined);
+});
+
+test("an invite code is for the room of its link, also after the address has changed", () => {
+  const at = (address: string) => new URL(address, "http://localhost") as unknown as Location;
+  const stored = new Map<string, string>();
+  const storage = { getItem: stored.get.bind(stored), setItem: stored.set.bind(stored) } as unknown as Storage;
+  vi.stubGlobal("history", { replaceState: () => {} });
+  expect(takeTokenForRoom(undefined, at(`/r/vault#token=${code}`), storage)).toBe(code);
+  expect(takeTokenForRoom(undefined, at("/r/raid"), storage)).toBeUndefined();
+  expect(takeTokenForRoom(undefined, at("/"), storage)).toBe(code);
+  expect(readToken(code, storage)).toEqual({ room: "vault" });
 });
 
 const CHROME = "Mozilla/5.0 (Linux; Android 10; K) Chrome/140.0.0.0 Mobile Safari/537.36";
@@ -46,9 +58,11 @@ test.each([
   [invitation, tokenOf({ exp: 2, hubbub: { room: "vault" } }), true],
   [tokenOf(ada), tokenOf({ ...ada, sub: "ben" }), false],
   [tokenOf(ada), tokenOf({ ...ada, hubbub: { room: "raid" } }), false],
+  [invitation, code, true],
+  [tokenOf(ada), code, false],
   [tokenOf(ada), invitation, false],
   [tokenOf(ada), "", false],
   ["hbd_ada", "hbd_ben", false],
 ])("only the same user's token renews a session (case %#)", (current, next, renews) => {
-  expect(renewsToken(current, { hash: `#token=${encodeURIComponent(next)}` })).toBe(renews);
+  expect(renewsToken(current, { pathname: "/r/vault", hash: `#token=${encodeURIComponent(next)}` })).toBe(renews);
 });

@@ -28,6 +28,7 @@ test.describe("invitation-only server", () => {
     await ada.get("make-room").click();
     await expect(ada.get("room-title")).toHaveText("Reading room");
     await ada.get("room-invite").click();
+    await ada.get("invite-guest").click();
     await expect(ada.get("invite-words")).toHaveAttribute("data-for", "anyone");
     const week = await invitationOf(ada);
     await ada.get("invite-end").selectOption({ label: "1 hour" });

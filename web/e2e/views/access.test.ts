@@ -100,6 +100,8 @@ test("another expiry replaces an invite, unless it was copied", async ({ person,
   await ask(ada.page, [["make_room", { name: "den", enter: "members" }]]);
   await ada.get("room-row").click();
   await ada.get("room-invite").click();
+  await ada.get("invite-guest").click();
+  await expect(ada.get("invite-end")).toBeEnabled();
   async function expireAfter(label: string, valid: number): Promise<void> {
     const earlier = await ada.get("invite-link").inputValue();
     await ada.get("invite-end").selectOption({ label });

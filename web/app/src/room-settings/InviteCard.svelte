@@ -1,6 +1,8 @@
 <script lang="ts">
+  import type { InviteLinkOptions } from "@hubbub/client";
   import { onMount } from "svelte";
   import { accessWords } from "../i18n/access-words";
+  import { inviteWords } from "../i18n/invite-words";
   import { FormRequest } from "../state/app/form-request.svelte";
   import { useConnection, useHome, useNavigation, useOptionalRoomPart, usePage } from "../state/context";
   import { currentDialogCloser, openRoomSettings, openServerSettings } from "../state/app/global-dialogs.svelte";
@@ -9,13 +11,13 @@
   import Popover from "../ui/Popover.svelte";
   import FormError from "../ui/FormError.svelte";
   import DialIn from "./DialIn.svelte";
-  import { createRoomLink, type RoomLink } from "./invitation";
+  import { defaultTtl, revokeIfUnused, roomLink, type RoomLink } from "./invitation";
 
   interface Props {
     room: string;
     anchor: HTMLElement;
   }
-  /** Creates and copies a room link, and shows whom it admits and for how long. */
+  /** Copies a room's link, and shows whom it admits and for how long. */
   let { room, anchor }: Props = $props();
   const onclose = currentDialogCloser();
   const { keys, language } = usePage();
@@ -36,7 +38,7 @@
     [30 * day, t.month],
     [365 * day, t.year],
   ] as const);
-  let ttl = $state(7 * day);
+  let ttl = $state(defaultTtl);
   let link = $state.raw<RoomLink>();
   let copied = $state(false);
   /** Whether the link may have got further than the clipboard, where the next one replaces it. */
@@ -47,43 +49,50 @@
   const key = $derived(navigation.room === room ? roomInfo?.key : keys.of(room));
   const lasting = $derived(home.rooms.get(room)?.lasting);
   const accessText = $derived(accessWords(language.locale));
-  /** A link to a private room is made only on request. */
-  // svelte-ignore state_referenced_locally -- initial value
-  let offersMembers = $state(lasting?.enter === "invited" && (lasting.role === "host" || home.moderates(room)));
+  const inviteText = $derived(inviteWords(language.locale));
+  const offersMembers = $derived(lasting?.enter === "invited" && (lasting.role === "host" || home.moderates(room)));
+  /** The address of a private room is of no use to those whom its host wants to invite. */
+  const showsLink = $derived(link !== undefined && !(offersMembers && link.offersGuestLink));
+  const expires = $derived(link?.audience.for === "anyone" ? link.audience.until : undefined);
   const words = $derived.by(() => {
-    if (offersMembers) return accessText.privateRoom;
+    if (offersMembers && !showsLink) return accessText.privateRoom;
     if (!link) return attempt.problem ? "" : t.makingLink;
-    const { audience: opens } = link;
+    const { audience: opens, offersGuestLink } = link;
+    if (opens.for === "members" && offersGuestLink) return inviteText.forMembers;
     const isUnused = navigation.room !== room && !home.rooms.has(room);
     if (isUnused && opens.for !== "anyone") return accessText.joinToInvite;
     if (opens.for === "members") return t.opensForMembers;
-    if (opens.for === "chosen") return t.opensForChosen;
-    if (opens.until === undefined) return t.opensForAnyone;
-    const until = t.opensUntil(language.when.until(opens.until, Date.now()));
+    if (opens.for === "chosen") return offersGuestLink ? accessText.privateRoom : t.opensForChosen;
+    if (expires === undefined) return t.opensForAnyone;
+    const until = t.opensUntil(language.when.until(expires, Date.now()));
     return lasting ? `${until} ${accessText.readsHistory}` : until;
   });
 
-  onMount(() => void (offersMembers || make()));
+  onMount(() => {
+    // Without an account there are no members to invite, so Invite itself asks for a guest link to a temporary room.
+    const asksForGuestLink = !home.open && roomInfo?.settings === undefined;
+    void load({ mode: asksForGuestLink ? "reuse" : "existing" }, !offersMembers);
+  });
 
-  async function make() {
+  async function load(options: InviteLinkOptions, copies = true): Promise<void> {
     const { client } = connection;
     if (!client) return;
-    copied = offersMembers = false;
-    const [earlier, unshared] = [link, !shared];
+    copied = false;
+    const [earlier, wasShared] = [link, shared];
     await attempt.run(
       async () => {
-        const making = createRoomLink(room, client, lasting, ttl, key);
-        copied = await copy(making.then(({ url: address }) => address));
-        link = await making;
-        const replaced = unshared && home.mayManage(room) ? earlier?.grant : undefined;
-        shared = !document.hasFocus();
-        const isUnused = async () =>
-          (await client.lastingRooms.access(room)).grants.some((grant) => grant.id === replaced && grant.uses === 0);
-        if (replaced && (await isUnused())) await client.lastingRooms.revoke(room, { grants: [replaced] });
-        else earlierWorks = earlier !== undefined;
+        const loading = roomLink(client, { room, lasting, key }, options);
+        if (copies) copied = await copy(loading.then(({ url }) => url));
+        link = await loading;
+        shared = link.reused === true || !document.hasFocus();
+        const replaced = earlier?.url === link.url ? undefined : earlier?.grant;
+        if (replaced === undefined) return;
+        const mayRevoke = !wasShared && home.mayManage(room);
+        earlierWorks = !(mayRevoke && (await revokeIfUnused(client, room, replaced)));
       },
       { conflict: accessText.tooMany },
     );
+    ttl = link?.ttl ?? defaultTtl;
   }
 
   const share = () => (shared = true);
@@ -111,14 +120,15 @@
     {#if offersMembers}
       <button
         type="button"
-        class="button primary"
+        class="button"
+        class:primary={!showsLink}
         data-testid="invite-add"
         onclick={() => openRoomSettings(room, "people")}
       >
         {t.room.add}
       </button>
-      <button type="button" class="button" data-testid="invite-guest" onclick={make}>{accessText.guestLink}</button>
-    {:else if link}
+    {/if}
+    {#if link && showsLink}
       <div class="link">
         <input
           class="input"
@@ -133,25 +143,44 @@
           {copied ? t.copied : t.copy}
         </button>
       </div>
-      {#if link.audience.for === "anyone" && link.audience.until !== undefined}
-        <div class="field">
-          <label for="{id}-end">{t.until}</label>
+    {/if}
+    {#if expires !== undefined}
+      <div class="field">
+        <label for="{id}-end">{t.until}</label>
+        <div class="link">
           <select
             id="{id}-end"
             class="input"
             data-testid="invite-end"
             disabled={attempt.busy}
             bind:value={ttl}
-            onchange={make}
+            onchange={() => load({ ttl })}
           >
             {#each ends as [time, name] (time)}<option value={time}>{name}</option>{/each}
           </select>
-          {#if earlierWorks}<p role="status" data-testid="invite-earlier">{accessText.earlierLink}</p>{/if}
+          <button
+            type="button"
+            class="button"
+            data-testid="invite-new"
+            disabled={attempt.busy}
+            onclick={() => load({ ttl, mode: "new" })}
+          >
+            {inviteText.newLink}
+          </button>
         </div>
-      {/if}
+        {#if earlierWorks}<p role="status" data-testid="invite-earlier">{accessText.earlierLink}</p>{/if}
+      </div>
+    {:else if link?.offersGuestLink}
+      <button type="button" class="button" data-testid="invite-guest" disabled={attempt.busy} onclick={() => load({})}>
+        {accessText.guestLink}
+      </button>
     {/if}
     <FormError text={attempt.problem} />
-    {#if phone?.available && key === undefined && !lasting?.textOnly}<DialIn {phone} {room} link={link?.url} />{/if}
+    {#if phone?.available && key === undefined && !lasting?.textOnly}<DialIn
+        {phone}
+        {room}
+        link={showsLink ? link?.url : undefined}
+      />{/if}
     {#if home.mayManageAccounts}<button
         type="button"
         class="button quiet"

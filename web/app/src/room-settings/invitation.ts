@@ -1,7 +1,10 @@
-import { HubbubError, type LastingRoom } from "@hubbub/client";
+import { HubbubError, type InviteLink, type InviteLinkOptions, type LastingRoom } from "@hubbub/client";
 import type { VoiceClient } from "../state/app/voice-client";
 import { linkFragment } from "../text/room-key";
 import { pathOfRoom } from "../text/room-name";
+
+/** A week, as on the server. */
+export const defaultTtl = 7 * 24 * 3_600_000;
 
 /** Whom a room link admits. */
 export type LinkAudience =
@@ -16,37 +19,70 @@ export interface RoomLink {
   readonly url: string;
   /** The ID of its invitation, if it has one. */
   readonly grant?: string | undefined;
+  /** The lifetime that its invitation was requested with, in milliseconds. */
+  readonly ttl?: number | undefined;
+  /** Its invitation is older than this request, so it may have been passed on. */
+  readonly reused?: boolean;
+  /** It is the plain address, and the user may create a guest link in addition. */
+  readonly offersGuestLink?: boolean;
   readonly audience: LinkAudience;
 }
 
-/**
- * Creates the most permissive room link that the user may create. `ttl` is in milliseconds and applies if the link
- * needs a token. `key` is that of an end-to-end encrypted room.
- */
-export async function createRoomLink(
-  room: string,
+/** The room that a link is for. */
+export interface LinkTarget {
+  readonly room: string;
+  readonly lasting: LastingRoom | undefined;
+  /** The key of an end-to-end encrypted room. */
+  readonly key: string | undefined;
+}
+
+/** Returns the most permissive room link that the user may have. `options` apply if the link needs an invitation. */
+export async function roomLink(
   client: VoiceClient,
-  lasting: LastingRoom | undefined,
-  ttl: number,
-  key?: string,
+  { room, lasting, key }: LinkTarget,
+  options: InviteLinkOptions,
 ): Promise<RoomLink> {
   const addressWith = (token?: string) => location.origin + pathOfRoom(room) + linkFragment({ key, token });
-  const address = addressWith();
+  const url = addressWith();
   try {
-    const { token, expires, id } = await client.lastingRooms.invite(room, ttl);
-    if (token === undefined) return { url: address, audience: { for: "anyone" } };
-    return {
-      url: addressWith(token),
-      grant: id,
-      audience: { for: "anyone", ...(expires !== undefined && { until: expires }) },
-    };
+    const { token, expires, id, ttl, created } = await invitationTo(room, client, options);
+    if (token === undefined) return { url, audience: { for: "anyone" } };
+    const audience = { for: "anyone", ...(expires !== undefined && { until: expires }) } as const;
+    return { url: addressWith(token), grant: id, ttl, reused: !created, audience };
   } catch (error) {
-    if (!(error instanceof HubbubError) || error.reason !== "forbidden") throw error;
-    // Only hosts may invite. The plain link still works for users who need no invitation.
+    if (!(error instanceof HubbubError)) throw error;
+    const hasNone =
+      options.mode === "existing" && ["not_found", "unavailable", "unknown_method"].includes(error.reason);
+    if (!hasNone && error.reason !== "forbidden") throw error;
+    // The plain link still works for users who need no invitation.
     const enter = lasting?.enter ?? (await entryRuleOf(room, client));
-    if (enter === "invited") return { url: address, audience: { for: "chosen" } };
-    return { url: address, audience: { for: client.guests === false || enter === "members" ? "members" : "anyone" } };
+    return { url, offersGuestLink: hasNone, audience: audienceOfAddress(enter, client) };
   }
+}
+
+/** A node of an earlier release has only long links. */
+async function invitationTo(room: string, client: VoiceClient, options: InviteLinkOptions): Promise<InviteLink> {
+  try {
+    return await client.lastingRooms.inviteLink(room, options);
+  } catch (error) {
+    const isOlderNode = error instanceof HubbubError && error.reason === "unknown_method";
+    if (!isOlderNode || options.mode === "existing") throw error;
+    const { ttl = defaultTtl } = options;
+    return { ...(await client.lastingRooms.invite(room, ttl)), ttl, created: true };
+  }
+}
+
+function audienceOfAddress(enter: LastingRoom["enter"], client: VoiceClient): LinkAudience {
+  if (enter === "invited") return { for: "chosen" };
+  return { for: client.guests === false || enter === "members" ? "members" : "anyone" };
+}
+
+/** Revokes an invitation unless somebody has used it. Resolves to whether it did. */
+export async function revokeIfUnused(client: VoiceClient, room: string, grant: string): Promise<boolean> {
+  const { grants } = await client.lastingRooms.access(room);
+  const isUnused = grants.some(({ id, uses }) => id === grant && uses === 0);
+  if (isUnused) await client.lastingRooms.revoke(room, { grants: [grant] });
+  return isUnused;
 }
 
 /** For guests, who have no room list. A room that is hidden from the user counts as private. */

@@ -1,8 +1,12 @@
+import { isInviteCode } from "@hubbub/client";
 import { tabStorage } from "../storage/tab";
 import { isInAppBrowser } from "./in-app-browser";
 import { keyFromUrl, linkFragment } from "./room-key";
+import { roomFromPath } from "./room-name";
 
 const key = "hubbub.token";
+/** An invite code has no claims, so the room of its link is stored beside it. */
+const roomKey = "hubbub.token.room";
 
 export function hasTokenInUrl(url: Location): boolean {
   return new URLSearchParams(url.hash.slice(1)).has("token");
@@ -22,6 +26,7 @@ export function takeToken(url: Location = location, storage = tabStorage()): str
     if (token === null) return storage?.getItem(key) ?? undefined;
     if (token) storage?.setItem(key, token);
     else storage?.removeItem(key);
+    if (isInviteCode(token)) storage?.setItem(roomKey, roomFromPath(url.pathname));
   } catch {
     // Storage is blocked, so only this page has the token.
   }
@@ -50,16 +55,22 @@ export function changesUser(url: Location = location, storage = tabStorage()): b
 /** The ID of the stored token's user. An invitation has none. */
 export function storedUser(storage = tabStorage()): string | undefined {
   try {
-    const { sub } = payloadOf(storage?.getItem(key) ?? "");
-    return typeof sub === "string" ? sub : undefined;
+    return userOf(storage?.getItem(key) ?? "");
   } catch {
     return undefined;
   }
 }
 
+/** The ID of a token's user. An invitation has none. */
+export function userOf(token: string): string | undefined {
+  const { sub } = payloadOf(token);
+  return typeof sub === "string" ? sub : undefined;
+}
+
 /** Whether the link has a token that can renew a session of `current`: one for the same user, name and room. */
-export function renewsToken(current: string, url: Pick<Location, "hash"> = location): boolean {
-  const [before, next] = [payloadOf(current), payloadOf(new URLSearchParams(url.hash.slice(1)).get("token") ?? "")];
+export function renewsToken(current: string, url: Pick<Location, "hash" | "pathname"> = location): boolean {
+  const before = claimsOf(current, () => roomOfCode(tabStorage()));
+  const next = claimsOf(new URLSearchParams(url.hash.slice(1)).get("token") ?? "", () => roomFromPath(url.pathname));
   if (next.sub === undefined && next.hubbub === undefined) return false;
   return next.sub === before.sub && next.name === before.name && next.hubbub?.room === before.hubbub?.room;
 }
@@ -68,6 +79,7 @@ export function renewsToken(current: string, url: Pick<Location, "hash"> = locat
 export function forgetToken(storage = tabStorage()): void {
   try {
     storage?.removeItem(key);
+    storage?.removeItem(roomKey);
   } catch {
     // Storage is blocked, so nothing was stored.
   }
@@ -81,8 +93,9 @@ export interface TokenClaims {
   readonly room?: string;
 }
 
-export function readToken(token: string): TokenClaims {
-  const { name, hubbub } = payloadOf(token);
+/** Reads a token's claims. An invite code must be the one that `takeToken` has returned. */
+export function readToken(token: string, storage = tabStorage()): TokenClaims {
+  const { name, hubbub } = claimsOf(token, () => roomOfCode(storage));
   const room = hubbub?.room;
   return {
     ...(typeof name === "string" && name && { name }),
@@ -94,6 +107,19 @@ interface Payload {
   sub?: unknown;
   name?: unknown;
   hubbub?: { room?: unknown };
+}
+
+function roomOfCode(storage: Storage | undefined): string {
+  try {
+    return storage?.getItem(roomKey) ?? roomFromPath(location.pathname);
+  } catch {
+    return roomFromPath(location.pathname);
+  }
+}
+
+/** Like `payloadOf`, but an invite code claims the room of its link. */
+function claimsOf(token: string, roomOfLink: () => string): Payload {
+  return isInviteCode(token) ? { hubbub: { room: roomOfLink() } } : payloadOf(token);
 }
 
 function payloadOf(token: string): Payload {

@@ -13,7 +13,7 @@ export function takeTokenForRoom(
 ): string | undefined {
   const fresh = hasTokenInUrl(url);
   const token = takeToken(url, storage);
-  const { name, room } = readToken(token ?? "");
+  const { name, room } = readToken(token ?? "", storage);
   if (fresh || name !== undefined || room === undefined) return token;
   const wanted = roomFromPath(url.pathname);
   return wanted === "" || wanted === resumed || isSameRoom(wanted, room) ? token : undefined;

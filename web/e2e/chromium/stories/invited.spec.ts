@@ -19,7 +19,8 @@ test("an owner sets up a private server, and friends join with the default invit
 
   await test.step("the room link admits a friend before anyone has joined voice", async () => {
     await ada.get("first-invite").click();
-    await expect(ada.get("invite-link")).toHaveValue(/^http/);
+    await ada.get("invite-guest").click();
+    await expect(ada.get("invite-link")).toHaveValue(/#token=/);
     await ben.page.goto(await ada.get("invite-link").inputValue());
     await ada.page.keyboard.press("Escape");
     await ben.join();
