@@ -11,7 +11,7 @@ export const lobby = {
   rooms: "Choose a room",
   anotherRoom: "Another room",
   signInOrOpen: "Sign in or open your invite link.",
-  uninvited: "Ask a member for an invite link to join without an account.",
+  uninvited: "To join without an account, ask a room’s host or a moderator for an invite link.",
   ranOutTitle: "This invite isn’t valid",
   ranOut:
     "It has expired, or its creator can’t invite people right now. Ask for a new invite, or sign in if you have an account.",

@@ -11,7 +11,7 @@ export const lobby: typeof en.lobby = {
   rooms: "选择房间",
   anotherRoom: "其他房间",
   signInOrOpen: "请登录，或打开您的邀请链接。",
-  uninvited: "向成员索取邀请链接，无需账户即可加入。",
+  uninvited: "向主持人或管理员索取邀请链接，无需账户即可加入。",
   ranOutTitle: "邀请无效",
   ranOut: "邀请已过期，或其创建者目前无权邀请他人。请索取新的邀请，或登录已有账户。",
   ranOutOpen: "您的邀请无效，但无需邀请也可以加入。",
