@@ -4,10 +4,14 @@
   import { safeHref } from "../text/key-address";
   import type { Inline, Named, TextBlock } from "../text/markdown";
   import { isEmoji, markdown } from "../text/markdown";
+  import { roomCardsIn } from "../text/room-address";
   import { expandShortcodes, mayHaveShortcode } from "../text/shortcode";
   import BotButton from "./BotButton.svelte";
   import Prose from "./Prose.svelte";
+  import RoomLink from "./RoomLink.svelte";
   import Spoiler from "./Spoiler.svelte";
+
+  type Link = Extract<Inline, { kind: "link" }>;
 
   interface Props {
     text: string;
@@ -25,6 +29,7 @@
   }
   let { text, encrypted, mentioned = [], nameOf, self = "", after, onpress }: Props = $props();
   const blocks = $derived(markdown(text, mentioned));
+  const cards = $derived(roomCardsIn(blocks, location.origin));
   const catalog = useEmoji();
   const large = $derived(isEmoji(expandShortcodes(text, (name) => catalog.find(name, encrypted) && "🙂")));
 
@@ -42,14 +47,10 @@
   {#each nodes as node, i (i)}{#if node.kind === "text"}<Prose
         text={node.text}
         {encrypted}
-      />{:else if node.kind === "spoiler"}{@render spoiler(node.text, node.blocks)}{:else if node.kind === "link"}<a
-        href={safeHref(node.href)}
-        title={node.href}
-        target="_blank"
-        rel="noopener noreferrer nofollow"
-      >
-        {node.text}
-      </a>{:else if node.kind === "code"}<code>
+      />{:else if node.kind === "spoiler"}{@render spoiler(
+        node.text,
+        node.blocks,
+      )}{:else if node.kind === "link"}{@render link(node)}{:else if node.kind === "code"}<code>
         {node.text}
       </code>{:else if node.kind === "button"}{#if onpress}<BotButton
           label={node.text}
@@ -65,6 +66,17 @@
       </strong>{:else if node.kind === "italic"}<em>{@render inline(node.children)}</em>{:else}<s>
         {@render inline(node.children)}
       </s>{/if}{/each}
+{/snippet}
+
+{#snippet link(node: Link)}
+  {@const address = cards.get(node)}
+  {#if address}<RoomLink href={node.href} {address} {encrypted}>{@render anchor(node)}</RoomLink>{:else}{@render anchor(
+      node,
+    )}{/if}
+{/snippet}
+
+{#snippet anchor({ href, text: label }: Link)}
+  <a href={safeHref(href)} title={href} target="_blank" rel="noopener noreferrer nofollow">{label}</a>
 {/snippet}
 
 {#snippet spoiler(source: string, inside: readonly TextBlock[])}

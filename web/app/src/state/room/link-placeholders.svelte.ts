@@ -1,6 +1,7 @@
 import type { WebPage } from "@hubbub/client";
 import { SvelteMap } from "svelte/reactivity";
 import { linkify } from "../../text/linkify";
+import { roomAddressOf } from "../../text/room-address";
 import { hideSpoilers } from "../../text/spoiler";
 import type { Entry } from "../../text/timeline";
 
@@ -21,7 +22,9 @@ export class LinkPlaceholders {
   of({ key, text, link }: Entry): WebPage | undefined {
     // Earlier releases stored previews of links inside spoilers.
     if (link && text.includes(link.url) && !hideSpoilers(text).includes(link.url)) return undefined;
-    return link ?? (this.#awaited.has(key) ? placeholderFor(text) : undefined);
+    const preview = link ?? (this.#awaited.has(key) ? placeholderFor(text) : undefined);
+    const hasCard = preview && roomAddressOf(preview.url, globalThis.location?.origin ?? "") !== undefined;
+    return hasCard ? undefined : preview;
   }
 
   /** Drops the placeholders whose previews arrived, so that removing a preview frees its space. */
