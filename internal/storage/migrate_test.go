@@ -249,3 +249,15 @@ func TestUpgradeAddsInviteCodesAndKeepsInvitations(t *testing.T) {
 		require.Equal(t, want, got)
 	})
 }
+
+func TestUpgradeKeepsBansWithoutDetails(t *testing.T) {
+	withOldSchema(t, 132, func(t *testing.T, at storage.Location, old *storage.DB) {
+		database.Exec(t, old, `INSERT INTO user_bans (id, reason, created_at, expires_at) VALUES ('troll', 'spam', 1, 0)`)
+		require.NoError(t, old.Close())
+
+		bans, err := accountdb.New(database.Open(t, at)).Bans(t.Context(), "", 10, time.Now())
+		require.NoError(t, err)
+		require.Len(t, bans, 1)
+		require.Equal(t, []string{"spam", "", ""}, []string{bans[0].Reason, bans[0].Name, bans[0].By})
+	})
+}

@@ -32,8 +32,8 @@ func auditRules() map[string][]auditRule {
 		"sign_out_others": {{action: "account.signed_out_everywhere"}},
 		"delete_account":  {{action: "account.deleted"}},
 		"remove_account":  {{action: "account.deleted"}},
-		"change_person":   {{action: "account.changed", details: "role state address resetProfile"}},
-		"ban_accounts":    {{action: "user.banned", details: "address resetProfile", each: true}},
+		"change_person":   {{action: "account.changed", details: "role state address resetProfile reason"}},
+		"ban_accounts":    {{action: "user.banned", details: "address resetProfile reason", each: true}},
 
 		"ban_user":   {{action: "user.banned", details: "reason ttl address"}},
 		"unban_user": {{action: "user.unbanned"}},

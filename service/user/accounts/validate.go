@@ -64,6 +64,14 @@ func CheckAbout(s string) error {
 	return nil
 }
 
+// CheckBanReason validates the reason for a ban from the server.
+func CheckBanReason(reason string) error {
+	if CheckAbout(reason) != nil {
+		return wire.Invalid("reason must be one line of at most %d characters", MaxAbout)
+	}
+	return nil
+}
+
 // CleanLabel strips unprintable characters and truncates to maxLabel.
 func CleanLabel(s string) string {
 	var kept []rune

@@ -23,7 +23,7 @@ func TestCheckBan(t *testing.T) {
 	t.Parallel()
 	db, now := database.Open(t, storage.Location{Memory: true}), time.Now()
 	for user, expires := range map[string]time.Time{"forever": {}, "today": now.Add(time.Hour), "expired": now} {
-		ban := accountdb.Ban{User: user, CreatedAt: now, Expires: expires}
+		ban := accountdb.Ban{BanDetails: accountdb.BanDetails{CreatedAt: now}, User: user, Expires: expires}
 		require.NoError(t, accountdb.New(db).AddBan(t.Context(), ban, func(policy.Rank) error { return nil }))
 	}
 	var disconnected []string

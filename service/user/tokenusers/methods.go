@@ -11,11 +11,14 @@ import (
 	"hubbub/internal/policy"
 	"hubbub/service/user/accounts"
 	"hubbub/service/user/accounts/accountdb"
+	"hubbub/service/user/accounts/accountwire"
 )
 
 type banParams struct {
 	// The `sub` of the user's access tokens.
 	User string `json:"user"`
+	// The user's name for `banned_users`, since the server may forget a guest's.
+	Name string `json:"name,omitempty"`
 	// Up to 200 characters. The user does not see it.
 	Reason string `json:"reason,omitempty"`
 	// The duration in milliseconds. The ban never expires if omitted.
@@ -28,9 +31,10 @@ type banParams struct {
 // banUser bans a user without an account from the whole server. Their sessions end on all nodes, and their access
 // tokens are refused with 403. Requires an API key, or the moderator or owner role.
 func (s *Service) banUser(ctx context.Context, c caller.Caller, in banParams) (caller.Continuation, error) {
-	ban := accountdb.Ban{User: in.User, Reason: in.Reason, CreatedAt: time.Now()}
-	if accounts.CheckAbout(in.Reason) != nil {
-		return nil, wire.Invalid("reason must be one line of at most %d characters", accounts.MaxAbout)
+	details := accountdb.BanDetails{CreatedAt: time.Now(), By: c.User.ID, Reason: in.Reason}
+	ban := accountdb.Ban{BanDetails: details, User: in.User, Name: accounts.CleanLabel(in.Name)}
+	if err := accounts.CheckBanReason(in.Reason); err != nil {
+		return nil, err
 	}
 	if in.TTL != nil {
 		if *in.TTL < accounts.MinTTL || *in.TTL > accounts.MaxTTL {
@@ -104,6 +108,10 @@ type banObject struct {
 	Expires int64 `json:"expires,omitempty"`
 	// A higher rank has imposed it, so the caller cannot lift it.
 	Locked bool `json:"locked,omitempty"`
+	// The name that was given to `ban_user`.
+	Name string `json:"name,omitempty"`
+	// Who has imposed it. Absent for an API key, and a user who is no longer known.
+	By *identity.User `json:"by,omitempty"`
 }
 
 // bannedUsers returns a page of the server-wide bans. Requires an API key, or the moderator or owner role.
@@ -117,6 +125,7 @@ func (s *Service) bannedUsers(ctx context.Context, c caller.Caller, in bansParam
 		for i, b := range found {
 			result.Bans[i] = banObject{
 				b.User, b.Reason, b.CreatedAt.UnixMilli(), caller.Millis(b.Expires), mayLift(c)(b.DecidedBy) != nil,
+				b.Name, accountwire.BannedBy(b.BanDetails),
 			}
 		}
 		return result, err

@@ -3,6 +3,7 @@ package useradmin
 import (
 	"cmp"
 	"context"
+	"time"
 
 	"hubbub/api/caller"
 	"hubbub/internal/policy"
@@ -46,6 +47,7 @@ func (s *Service) list(ctx context.Context, c caller.Caller, in accountsParams) 
 			}
 			all[i] = accountwire.AccountOf(a)
 			all[i].Locked = a.State == accountdb.Disabled && !policy.MayLift(c.ReachIn(""), a.RestrictedBy)
+			all[i].Ban = accountwire.BanOf(a)
 			if a.Invite.ID != "" {
 				all[i].Invite = new(accountwire.AccountInvite(a.Invite))
 			}
@@ -64,6 +66,8 @@ type changePersonParams struct {
 	// With `disabled`: also keep out guests who later connect from an address that the user has used within the last
 	// hour. It lasts for 30 days, or until the account is enabled.
 	Address bool `json:"address,omitempty"`
+	// With `disabled`: why, in up to 200 characters. `accounts` has it, and the user does not see it.
+	Reason string `json:"reason,omitempty"`
 	// Replace the name by the login, and remove the bio and the avatar.
 	ResetProfile bool `json:"resetProfile,omitempty"`
 }
@@ -82,11 +86,15 @@ func (in changePersonParams) Escalation(caller.Caller) policy.Action {
 func (s *Service) changePerson(
 	ctx context.Context, c caller.Caller, in changePersonParams,
 ) (caller.Continuation, error) {
+	if err := accounts.CheckBanReason(in.Reason); err != nil {
+		return nil, err
+	}
 	user, changes := in.User, accountdb.Changes{Role: in.Role, State: in.State, ResetProfile: in.ResetProfile}
 	action := cmp.Or(in.Escalation(c), policy.ManageAccounts)
 	cont := s.cfg.Accounts.Confirmed(ctx, c, action, func(ctx context.Context) (any, error) {
 		if in.State != nil && *in.State == accountdb.Disabled {
 			changes.RestrictedBy = new(s.cfg.Accounts.RankOf(c.User.ID))
+			changes.Ban = &accountdb.BanDetails{CreatedAt: time.Now(), By: c.User.ID, Reason: in.Reason}
 		}
 		a, err := s.store.ChangeIf(ctx, user, changes, func(a accountdb.Account) error {
 			target := accounts.AsTarget(a)
@@ -125,6 +133,7 @@ func (s *Service) Change(ctx context.Context, user string, role *accountdb.Role,
 	changes := accountdb.Changes{Role: role, State: state}
 	if state != nil && *state == accountdb.Disabled {
 		changes.RestrictedBy = new(policy.Owner)
+		changes.Ban = &accountdb.BanDetails{CreatedAt: time.Now()}
 	}
 	a, err := s.store.ChangeIf(ctx, user, changes, func(accountdb.Account) error { return nil })
 	if err != nil {

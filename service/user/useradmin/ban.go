@@ -18,6 +18,8 @@ type banAccountsParams struct {
 	Address bool `json:"address,omitempty"`
 	// As in `change_person`.
 	ResetProfile bool `json:"resetProfile,omitempty"`
+	// As in `change_person`.
+	Reason string `json:"reason,omitempty"`
 }
 
 // banAccounts disables several accounts as `change_person` does. If one is unknown or beyond the caller's rank, it
@@ -47,6 +49,7 @@ func (s *Service) banAccounts(ctx context.Context, c caller.Caller, in banAccoun
 			var ban caller.Continuation
 			if ban, err = s.changePerson(ctx, c, changePersonParams{
 				User: in.Users[i], State: new(accountdb.Disabled), Address: in.Address, ResetProfile: in.ResetProfile,
+				Reason: in.Reason,
 			}); err == nil {
 				_, err = ban()
 			}

@@ -276,7 +276,11 @@ export class Accounts {
   /** Only owners can assign roles. Disabling signs out all devices. `resetProfile` resets name, bio and avatar. */
   async changePerson(
     user: string,
-    change: Partial<Pick<Account, "role" | "state">> & { readonly address?: boolean; readonly resetProfile?: boolean },
+    change: Partial<Pick<Account, "role" | "state">> & {
+      readonly address?: boolean;
+      readonly resetProfile?: boolean;
+      readonly reason?: string;
+    },
   ): Promise<Account> {
     // `change` admits the state `waiting`, which the server rejects.
     return (await this.#parts.request("change_person", { user, ...change } as Params<"change_person">, read)).account;

@@ -42,10 +42,11 @@ export class Moderator {
 
   /**
    * Bans a user without an account from the server. `Accounts.changePerson` disables an account. With `address`, either
-   * also keeps out later guests from their network.
+   * also keeps out later guests from their network. `serverBans` shows the `name`.
    */
-  async banFromServer(user: string, reason = "", { address = false } = {}): Promise<void> {
-    await this.#request("ban_user", { user, ...(reason && { reason }), ...(address && { address }) }, repeatable);
+  async banFromServer(user: string, reason = "", { address = false, name = "" } = {}): Promise<void> {
+    const params = { user, ...(reason && { reason }), ...(address && { address }), ...(name && { name }) };
+    await this.#request("ban_user", params, repeatable);
   }
 
   async unbanFromServer(user: string): Promise<void> {
@@ -82,7 +83,7 @@ export class Moderator {
   /** Disables any number of accounts. The options are those of `Accounts.changePerson`. */
   async banAccounts(
     all: readonly string[],
-    options: { address?: boolean; resetProfile?: boolean } = {},
+    options: { address?: boolean; resetProfile?: boolean; reason?: string } = {},
   ): Promise<void> {
     for (const users of inBatches(all, MAX_BANS))
       await this.#request("ban_accounts", { users, ...options }, repeatable);

@@ -101,6 +101,8 @@ type Account struct {
 	// any rank means that it may be evading a ban.
 	RestrictedBy policy.Rank
 	Invite       Invite // zero unless it signed up with a link
+	// Ban is set only by [Store.List]. It is zero unless the account is disabled, and for an earlier release's ban.
+	Ban BanDetails
 
 	key int64 // people.key
 }
@@ -258,7 +260,8 @@ type Changes struct {
 	Role                         *Role
 	State                        *State
 	RestrictedBy                 *policy.Rank
-	ResetProfile                 bool // the name becomes the login, and the bio and the avatar go
+	Ban                          *BanDetails // with State Disabled
+	ResetProfile                 bool        // the name becomes the login, and the bio and the avatar go
 
 	// VerifiedHash is the password hash that the user authenticated against. The update fails if the password has
 	// changed since.
@@ -290,6 +293,9 @@ func (s *Store) ChangeIf(
 		}
 		if c.Login != nil && LoginKey(*c.Login) != LoginKey(a.Login) && isReserved(*c.Login, user) {
 			return ErrLoginTaken
+		}
+		if err := storeBanDetails(ctx, q, a.key, a.State, c); err != nil {
+			return err
 		}
 		isOwner := a.Role == Owner && a.State == Active
 		set(&a.Name, c.Name)

@@ -15,9 +15,10 @@ const MaxBans = 100_000
 
 // Ban is a server-wide ban of a user without an account.
 type Ban struct {
+	BanDetails
+
 	User      string
-	Reason    string
-	CreatedAt time.Time
+	Name      string    // the user's, if the moderator has given it
 	Expires   time.Time // zero: never
 	DecidedBy policy.Rank
 }
@@ -48,10 +49,12 @@ func (s *Store) AddBan(ctx context.Context, b Ban, mayLift func(policy.Rank) err
 			return &LimitError{Resource: "ban", Limit: MaxBans, Scope: "server"}
 		}
 		_, err = q.ExecContext(ctx, `
-			INSERT INTO user_bans (id, reason, created_at, expires_at, decided_by) VALUES ($1, $2, $3, $4, $5)
+			INSERT INTO user_bans (id, reason, created_at, expires_at, decided_by, name, banned_by)
+			VALUES ($1, $2, $3, $4, $5, $6, COALESCE((SELECT key FROM people WHERE people.id = $7), 0))
 			ON CONFLICT (id) DO UPDATE SET reason = excluded.reason, created_at = excluded.created_at,
-			expires_at = excluded.expires_at, decided_by = excluded.decided_by`,
-			b.User, b.Reason, b.CreatedAt.UnixMilli(), expires, int(rank))
+			expires_at = excluded.expires_at, decided_by = excluded.decided_by, name = excluded.name,
+			banned_by = excluded.banned_by`,
+			b.User, b.Reason, b.CreatedAt.UnixMilli(), expires, int(rank), b.Name, b.By)
 		return err
 	}))
 }
@@ -98,11 +101,15 @@ func (s *Store) BansOf(ctx context.Context, user string, now time.Time) ([]Ban, 
 }
 
 func (s *Store) bans(ctx context.Context, condition, user string, limit int, now time.Time) (found []Ban, err error) {
-	found, err = storage.All(ctx, s.db, `SELECT id, reason, created_at, expires_at, decided_by FROM user_bans
+	found, err = storage.All(ctx, s.db, `SELECT id, reason, created_at, expires_at, decided_by, name,
+		`+bannerColumns(`banned_by`)+` FROM user_bans
 		WHERE `+condition+` AND (expires_at = 0 OR expires_at > $2) ORDER BY id LIMIT $3`,
 		[]any{user, now.UnixMilli(), limit},
 		func(b *Ban) []any {
-			return []any{&b.User, &b.Reason, storage.Time(&b.CreatedAt), storage.OptionalTime(&b.Expires), &b.DecidedBy}
+			return []any{
+				&b.User, &b.Reason, storage.Time(&b.CreatedAt), storage.OptionalTime(&b.Expires), &b.DecidedBy, &b.Name,
+				&b.By, &b.ByName,
+			}
 		})
 	return found, wrap("list bans", err)
 }

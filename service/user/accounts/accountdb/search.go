@@ -38,7 +38,10 @@ type Query struct {
 // List returns a page of accounts.
 func (s *Store) List(ctx context.Context, filter Query) (found []Account, err error) {
 	query, args := filter.sql()
-	found, err = storage.All(ctx, s.db, query, args, func(a *Account) []any { return a.fields(&a.Invite.Creator) })
+	found, err = storage.All(ctx, s.db, query, args, func(a *Account) []any {
+		ban := &a.Ban
+		return a.fields(&a.Invite.Creator, storage.OptionalTime(&ban.CreatedAt), &ban.Reason, &ban.By, &ban.ByName)
+	})
 	return found, wrap("list accounts", err)
 }
 
@@ -52,7 +55,8 @@ func (w Query) sql() (query string, args []any) {
 		after = `($1 = '' OR (` + keys + `) < (SELECT ` + keys + ` FROM accounts a WHERE a.login_key = $1))`
 		order = strings.ReplaceAll(keys, ",", " DESC,") + ` DESC`
 	}
-	query = `SELECT ` + columns + `, COALESCE((SELECT name FROM people WHERE key = a.inviter), '')` + tables +
+	query = `SELECT ` + columns + `, COALESCE((SELECT name FROM people WHERE key = a.inviter), ''),
+		a.banned_at, a.ban_reason, ` + bannerColumns(`a.banned_by`) + tables +
 		`WHERE ` + after + ` AND ($2 = '' OR a.state = $2) AND ($3 = '' OR a.invite = $3)`
 	args = []any{LoginKey(w.After), string(w.State), w.Invite}
 	if w.Search != "" {

@@ -3,6 +3,7 @@ package accountwire
 
 import (
 	"hubbub/api/caller"
+	"hubbub/api/identity"
 	"hubbub/service/user/accounts/accountdb"
 )
 
@@ -48,6 +49,33 @@ type Account struct {
 	Locked bool `json:"locked,omitempty"`
 	// In `accounts`: the sign-up link that it came through, if that is known.
 	Invite *AccountInvite `json:"invite,omitempty"`
+	// In `accounts`: when, by whom and why it was disabled, if that is known.
+	Ban *AccountBan `json:"ban,omitempty"`
+}
+
+// AccountBan says when, by whom and why an account was disabled.
+type AccountBan struct {
+	// Unix time in milliseconds.
+	CreatedAt int64 `json:"createdAt"`
+	// Absent for an API key, the command line, and a user who is no longer known.
+	By     *identity.User `json:"by,omitempty"`
+	Reason string         `json:"reason,omitempty"`
+}
+
+// BanOf converts the ban of a listed account. It returns nil if there is none, or nothing is known of it.
+func BanOf(a accountdb.Account) *AccountBan {
+	if a.State != accountdb.Disabled || a.Ban.CreatedAt.IsZero() {
+		return nil
+	}
+	return &AccountBan{CreatedAt: a.Ban.CreatedAt.UnixMilli(), By: BannedBy(a.Ban), Reason: a.Ban.Reason}
+}
+
+// BannedBy returns who has imposed a ban, or nil if that is unknown.
+func BannedBy(ban accountdb.BanDetails) *identity.User {
+	if ban.By == "" {
+		return nil
+	}
+	return &identity.User{ID: ban.By, Name: ban.ByName}
 }
 
 // AccountInvite is the sign-up link that an account came through. It may have ended since.
