@@ -33,6 +33,7 @@ describe("a ban", () => {
     purgeMs: 1000,
     replacePin: false,
     address: true,
+    reason: "",
   };
 
   test.each([

@@ -70,6 +70,7 @@ test("a moderator bans a member who came by an owner's invite, and sees them ret
   await mo.get("ban-selected").click();
   await expect(mo.get("keep-grant")).toHaveCount(1);
   await expect(mo.get("revoke-known")).toHaveCount(0);
+  await mo.get("ban-reason").fill("Coin spam");
   await mo.get("confirm").click();
   const banned = mo.page.locator("[data-testid=account][data-state=disabled]");
   await expect(banned).toBeVisible();
@@ -78,6 +79,9 @@ test("a moderator bans a member who came by an owner's invite, and sees them ret
   await banned.getByTestId("manage").click();
   await mo.get("reset-profile").click();
   await mo.get("confirm").click();
+
+  await mo.page.getByRole("tab", { name: "Bans" }).click();
+  await expect(banned.getByTestId("row-note")).toHaveText(/^Banned by Mo · .+ · Reason: Coin spam$/u);
 
   await mo.get("house-invitations").click();
   await expect(mo.get("open-link")).toContainText(["Only an owner"]);

@@ -11,6 +11,7 @@
   import { cleanupWords } from "../i18n/cleanup-words";
   import { accessWords } from "../i18n/access-words";
   import ConfirmWithLinks from "../moderation/ConfirmWithLinks.svelte";
+  import { describeBan } from "../moderation/describe-ban";
   import { inviteCode } from "../text/invite-code";
   import { dataWords } from "../i18n/data-words";
   import CreatedLink from "./CreatedLink.svelte";
@@ -45,14 +46,17 @@
   const disabled = $derived(person.state === "disabled");
   const authority = useAuthority();
   const manageable = $derived(authority.mayManage(person));
-  const { members, reset: resetWords } = $derived(cleanupWords(language.locale));
+  const { ban: banWords, members, reset: resetWords } = $derived(cleanupWords(language.locale));
   const joined = $derived(members.joined(language.when.ago(person.createdAt, Date.now())));
   const invite = $derived(person.invite && members.invite(inviteCode(person.invite.id)));
   const presence = $derived((online && !disabled) || self ? t.online : person.seenAt ? lastSeen(person.seenAt) : "");
   const line = $derived([person.login, joined, invite, presence].filter(Boolean).join(" · "));
-  const badge = $derived(
-    disabled ? t.closed : person.role && person.role !== "member" ? t.role[person.role] : undefined,
-  );
+  const ban = $derived(disabled ? person.ban : undefined);
+  const note = $derived(ban && describeBan(ban, language, (user) => people.label(user)));
+  const badge = $derived.by(() => {
+    if (disabled) return ban ? banWords.badge : t.closed;
+    return person.role && person.role !== "member" ? t.role[person.role] : undefined;
+  });
 
   const change = (what: Parameters<Accounts["changePerson"]>[1]) =>
     attempt.run(async () => onchanged(await connection.client!.accounts.changePerson(person.id, what)), {
@@ -88,6 +92,7 @@
 <Row
   title={self ? `${people.label(person)} (${t.you})` : person}
   {line}
+  {note}
   {badge}
   data-testid="account"
   data-name={person.name}

@@ -97,9 +97,13 @@
   }
 
   function changed(person: Account) {
-    found = found?.map((known) =>
-      known.id === person.id ? { ...person, ...(known.invite && { invite: known.invite }) } : known,
-    );
+    // Only the list has these details.
+    const merged = ({ invite, ban, state }: Account): Account => ({
+      ...person,
+      ...(invite && { invite }),
+      ...(ban && state === person.state && { ban }),
+    });
+    found = found?.map((known) => (known.id === person.id ? merged(known) : known));
   }
 
   async function removed(person: Account) {

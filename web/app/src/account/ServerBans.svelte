@@ -1,6 +1,7 @@
 <script lang="ts">
   import type { Account, ServerBan } from "@hubbub/client";
   import { onMount } from "svelte";
+  import { describeBan } from "../moderation/describe-ban";
   import { FormRequest } from "../state/app/form-request.svelte";
   import { useConnection, useHome, usePage, usePeople } from "../state/context";
   import FormError from "../ui/FormError.svelte";
@@ -64,12 +65,13 @@
 {#if bans.length > 0}
   <h3>{language.t.moderation.ban.serverBans}</h3>
   <ul>
-    {#each bans as { user, reason, createdAt, locked } (user)}
-      {@const name = people.of(user)?.name ?? user}
+    {#each bans as ban (ban.user)}
+      {@const { user, locked } = ban}
+      {@const name = ban.name ?? people.of(user)?.name ?? user}
       <Row
         title={{ id: user, name }}
         {locked}
-        line={[language.when.ago(createdAt, Date.now()), reason].filter(Boolean).join(" · ")}
+        note={describeBan(ban, language, (by) => people.label(by))}
         data-testid="server-ban"
         data-name={name}
       >

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { withoutRoomKeys } from "@hubbub/client";
   import { onMount } from "svelte";
   import Confirm from "../dialogs/Confirm.svelte";
   import { cleanupWords } from "../i18n/cleanup-words";
@@ -6,6 +7,7 @@
   import type { BanScope } from "../state/app/global-dialogs.svelte";
   import { useConnection, useHome, useOptionalRoomPart, usePage, usePeople } from "../state/context";
   import { useAuthority } from "../state/use-authority";
+  import Field from "../ui/Field.svelte";
   import FormError from "../ui/FormError.svelte";
   import Segments from "../ui/Segments.svelte";
   import SelectField from "../ui/SelectField.svelte";
@@ -67,6 +69,7 @@
   let hasPin = $state(false);
   let replacePin = $state(false);
   let address = $state(true);
+  let reason = $state("");
   /** The members of a private room who lose access with the user who added them. */
   let added = $state.raw<readonly string[]>([]);
   /** The ban succeeded, and a later step failed. */
@@ -97,6 +100,7 @@
       purgeMs: mayPurge ? purgeHours * 3_600_000 : 0,
       replacePin,
       address,
+      reason: withoutRoomKeys(reason).replace(/\s+/gu, " ").trim(),
     };
     const done = await attempt.run(
       async () => {
@@ -144,6 +148,14 @@
     <p role="status" data-testid="ban-added">{t.added(added.length, language.list(added.slice(0, 5)))}</p>
   {/if}
   {#if scope === "server" && !incomplete}
+    <Field
+      label={words.reason}
+      hint={words.reasonHint}
+      testid="ban-reason"
+      maxlength={200}
+      autocomplete="off"
+      bind:value={reason}
+    />
     <div>
       <label class="check">
         <input type="checkbox" data-testid="ban-address" aria-describedby="{id}-address" bind:checked={address} />

@@ -16,6 +16,8 @@ export interface BanOrder {
   readonly replacePin: boolean;
   /** Whether a ban from the server covers later guests from their network. */
   readonly address: boolean;
+  /** Why they are banned from the server; may be empty. */
+  readonly reason: string;
 }
 
 type Api = Pick<VoiceClient, "accounts" | "lastingRooms" | "moderator" | "phone">;
@@ -56,11 +58,11 @@ async function banFromRoom(client: Api, { users, room }: BanOrder): Promise<void
   }
 }
 
-/** The server may forget a guest's name, so it goes into the reason, by which the list of bans identifies them. */
-async function banFromServer(client: Api, { users, address, purgeMs }: BanOrder): Promise<void> {
+/** The server may forget a guest's name, so the ban stores it. */
+async function banFromServer(client: Api, { users, address, purgeMs, reason }: BanOrder): Promise<void> {
   const { id, name, account } = users[0]!;
   if (!account && !(await client.accounts.people([id]))[0]?.account)
-    return client.moderator.banFromServer(id, name, { address });
+    return client.moderator.banFromServer(id, reason, { address, name });
   const ids = users.map((user) => user.id);
-  await client.moderator.banAccounts(ids, { address, resetProfile: purgeMs > 0 });
+  await client.moderator.banAccounts(ids, { address, resetProfile: purgeMs > 0, ...(reason && { reason }) });
 }

@@ -12,6 +12,8 @@
     /** Beside the title. */
     badge?: string | undefined;
     line?: string;
+    /** A second line. */
+    note?: string | undefined;
     mark?: Snippet;
     tools?: Snippet;
     /** Expanded content below the row. */
@@ -20,7 +22,7 @@
     [data: `data-${string}`]: string;
   }
   /** A list row for a device, user or link. */
-  let { title, locked, badge, line, mark, tools, children, ...data }: Props = $props();
+  let { title, locked, badge, line, note, mark, tools, children, ...data }: Props = $props();
   const { language } = usePage();
 </script>
 
@@ -34,6 +36,7 @@
         </strong>{#if badge}<span class="badge">{badge}</span>{/if}
       </span>
       {#if line}<span class="line">{line}</span>{/if}
+      {#if note}<span class="line" data-testid="row-note">{note}</span>{/if}
       {#if locked}<span class="line" data-testid="locked-decision">{language.t.people.locked}</span>{/if}
     </div>
     {#if tools && !locked}<div class="tools">{@render tools()}</div>{/if}

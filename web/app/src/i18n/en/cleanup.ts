@@ -21,6 +21,12 @@ export const cleanup = {
     text: "Their display name becomes their username, and their picture and bio are removed.",
   },
   ban: {
+    reason: "Reason",
+    reasonHint: "Optional. Only moderators see it.",
+    badge: "banned",
+    by: (name: string) => `Banned by ${name}`,
+    byUnknown: "Banned",
+    because: (reason: string) => `Reason: ${reason}`,
     title: (count: number) => `Ban ${count} members from the server?`,
     names: (names: string[], count: number) =>
       names.join(", ") + (count > names.length ? ` and ${count - names.length} more` : ""),

@@ -20,6 +20,12 @@ export const cleanup: typeof en.cleanup = {
     text: "对方的显示名称将改为其用户名，头像和简介将被移除。",
   },
   ban: {
+    reason: "原因",
+    reasonHint: "选填，仅管理员可见。",
+    badge: "已封禁",
+    by: (name: string) => `由 ${name} 封禁`,
+    byUnknown: "已封禁",
+    because: (reason: string) => `原因：${reason}`,
     title: (count) => `在整个服务器封禁 ${count} 位成员？`,
     names: (names, count) => names.join("、") + (count > names.length ? ` 等 ${count} 人` : ""),
     text: "这些账户将被停用，并在所有设备上退出登录。可在“服务器设置”的“封禁”中重新启用。",
