@@ -15,7 +15,7 @@ import { idle, moves } from "./zh/moves";
 import { notifications } from "./zh/notifications";
 import { people } from "./zh/people";
 import { recording } from "./zh/recording";
-import { controls, hall, person, room, tile, video } from "./zh/room";
+import { controls, room, video } from "./zh/room";
 import { settings, shortcuts, test, voice } from "./zh/settings";
 import { safety } from "./zh/safety";
 import { input } from "./zh/input";
@@ -34,10 +34,7 @@ export const initial = {
   microphone,
   help,
   room,
-  hall,
-  tile,
   controls,
-  person,
   people,
   chat,
   confirm,

@@ -10,6 +10,7 @@ import { house } from "./zh/house";
 import { moderation } from "./zh/moderation";
 import { music } from "./zh/music";
 import { pages } from "./zh/pages";
+import { hall, person, tile } from "./zh/participants";
 import { phone } from "./zh/phone";
 import { provider } from "./zh/provider";
 import { reading } from "./zh/reading";
@@ -28,15 +29,18 @@ export const zh: Dictionary = {
   customEmoji,
   formatting,
   groups,
+  hall,
   house,
   inbox,
   moderation,
   music,
   organize,
   pages,
+  person,
   phone,
   provider,
   reading,
   sidebar,
   sounds,
+  tile,
 };

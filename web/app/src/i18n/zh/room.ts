@@ -31,39 +31,6 @@ export const room: typeof en.room = {
   notAllowed: "您没有此权限。",
 };
 
-export const hall: typeof en.hall = {
-  audience: "听众",
-  search: "搜索成员",
-  found: (n) => (n === 0 ? "未找到成员" : `找到 ${n} 人`),
-  hands: (n) => `${n} 人举手`,
-  moreHands: (n) => `还有 ${n} 人`,
-  bringUp: "允许发言",
-  bringUpName: (name) => `允许 ${name} 发言`,
-  takeDown: (name) => `将 ${name} 设为听众`,
-  cameUp: (name) => `${name} 已成为发言人`,
-  lowerName: (name) => `放下 ${name} 的手`,
-  lowered: { spoken: "您已发言，手已放下。", "by host": "主持人放下了您的手。" },
-  place: (place) => `排在第 ${place} 位`,
-  ownPlace: (place) => (place === 1 ? "下一位是您" : `您排第 ${place} 位`),
-  muteEveryone: "全体静音",
-  muteTitle: "全体静音？",
-  muteText: "除主持人外的所有人都将被静音，他们可随时自行取消静音。",
-  inLine: (place) => (place === 1 ? "您已举手，下一位就是您。" : `您已举手，排在第 ${place} 位。`),
-};
-
-export const tile: typeof en.tile = {
-  muted: "已静音",
-  camera: "摄像头已开启",
-  hand: "举手中",
-  deafened: "已耳机静音",
-  host: "主持人",
-  listener: "听众",
-  reconnecting: "正在重连…",
-  mutedForYou: "已对您静音",
-  quietened: (percent) => `音量 ${percent}%`,
-  quality: { good: "网络良好", fair: "网络一般", poor: "网络较差", lost: "连接中断", unknown: "" },
-};
-
 export const controls: typeof en.controls = {
   label: "控制栏",
   mute: "静音",
@@ -94,27 +61,6 @@ export const controls: typeof en.controls = {
   leave: "离开",
   talkingWhileMuted: "您在说话，但麦克风已静音。",
   deafened: "已耳机静音，您和其他人互相听不到。",
-};
-
-export const person: typeof en.person = {
-  whisper: "私聊",
-  volume: "用户音量",
-  muteForMe: "仅对我静音",
-  screenVolume: "屏幕共享音量",
-  changeName: "修改昵称",
-  enlarge: "固定画面",
-  shrink: "取消固定",
-  hostTools: "主持人控制",
-  mute: "静音",
-  role: "角色",
-  roleHost: "主持人",
-  roleSpeaker: "发言人",
-  roleListener: "听众",
-  remove: "移出房间",
-  ban: "封禁",
-  removeTitle: (name) => `将 ${name} 移出房间？`,
-  removeText: "对方将被移出房间，但可以重新加入。",
-  banText: "对方将被移出房间且无法重新加入。同一网络的新访客也可能无法加入。",
 };
 
 export const video: typeof en.video = {
