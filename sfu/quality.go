@@ -32,6 +32,8 @@ func (p *Peer) Quality() Quality {
 	q.RoundTrip, _ = p.client.MeasuredRoundTrip()
 	if socket, is := p.client.Transport.(*ws.Transport); is {
 		q.RoundTrip = socket.RoundTrip()
+		missed, late := socket.Loss()
+		q.Missed, q.Lost = missed, max(q.Lost, late)
 	}
 	if routed, is := p.client.Transport.(transport.Routed); is {
 		q.Route = routed.Route()

@@ -17,8 +17,12 @@ const (
 	maxInFlight = 600
 	// flightStep is the resolution of the audio in flight.
 	flightStep = 100
+	// drainedSteps is the audio in flight that may be too recent for an acknowledgement.
+	drainedSteps = acknowledgeEvery/flightStep + 1
+	// drainEvery keeps a link that is too narrow from being idle for long.
+	drainEvery = 5000
 	// longestRoundTrip is assumed until one is measured, and limits what a client can claim.
-	longestRoundTrip = 1000
+	longestRoundTrip = 2000
 	// maxLateness is how much longer than the quickest recent message another may take.
 	maxLateness = 300
 	// transitWindow is the number of messages after which the quickest starts to be forgotten. It exceeds the burst that
@@ -32,9 +36,11 @@ type flow struct {
 
 	mu sync.Mutex
 	// Sending.
-	inFlight  []stamp // the last unacknowledged message with audio of each flightStep, oldest first
-	roundTrip int     // smoothed; 0: not measured yet
-	quickest  int     // the shortest round trip, up to longestRoundTrip
+	inFlight   []stamp // the last unacknowledged message with audio of each flightStep, oldest first
+	roundTrip  int     // smoothed; 0: not measured yet
+	quickest   int     // the shortest round trip since drainedAt, up to longestRoundTrip
+	isDraining bool
+	drainedAt  stamp // 0: never
 	// Receiving.
 	received     stamp // on the other side's clock
 	receivedAt   stamp
@@ -56,7 +62,7 @@ func (f *flow) send(now stamp, hasAudio bool) header {
 			f.inFlight = f.inFlight[:last]
 		}
 		f.inFlight = append(f.inFlight, now)
-		f.updateCongestion()
+		f.updateCongestion(now)
 	}
 	f.acknowledged = f.received
 	return header{sent: now, acknowledged: f.received, held: uint16(min(now.since(f.receivedAt), math.MaxUint16))}
@@ -75,7 +81,7 @@ func (f *flow) receive(now stamp, h header) arrival {
 	if h.acknowledged != 0 {
 		f.measure(now.since(h.acknowledged) - int(h.held))
 		f.inFlight = slices.DeleteFunc(f.inFlight, func(sent stamp) bool { return h.acknowledged.since(sent) >= 0 })
-		f.updateCongestion()
+		f.updateCongestion(now)
 	}
 	f.received, f.receivedAt = h.sent, now
 	return arrival{
@@ -93,8 +99,18 @@ func (f *flow) measure(sample int) {
 	f.roundTrip = (7*f.roundTrip + sample + 4) / 8
 }
 
-func (f *flow) updateCongestion() {
-	f.congested.Store(len(f.inFlight)*flightStep > f.quickest+maxInFlight)
+// updateCongestion now and then lets the audio in flight drain once there is too much, and measures the round trip anew.
+// A queue that has remained is of other traffic, such as a download, and dropping audio would not shorten it. BBR's
+// ProbeRTT does the same (draft-ietf-ccwg-bbr).
+func (f *flow) updateCongestion(now stamp) {
+	if f.isDraining && len(f.inFlight) <= drainedSteps {
+		f.isDraining, f.drainedAt, f.quickest = false, now, longestRoundTrip
+	}
+	isTooMuch := len(f.inFlight)*flightStep > f.quickest+maxInFlight
+	if isTooMuch && (f.drainedAt == 0 || now.since(f.drainedAt) >= drainEvery) {
+		f.isDraining = true
+	}
+	f.congested.Store(isTooMuch || f.isDraining)
 }
 
 // measuredRoundTrip returns the smoothed round-trip time, or 0.

@@ -14,6 +14,8 @@ type path struct {
 	delay, cost int
 	// Nothing passes from stallFrom until stallTo.
 	stallFrom, stallTo int
+	// From queueFrom on, other traffic adds queue to the delay of the audio.
+	queueFrom, queue int
 	// offset is how far the speaker's clock is ahead.
 	offset stamp
 }
@@ -36,7 +38,11 @@ func (p path) run(duration int) outcome {
 	for now := 1; now <= duration; now++ {
 		if now%20 == 0 && !speaker.congested.Load() {
 			free = max(free, now) + p.cost
-			up = append(up, sent{speaker.send(stamp(now)+p.offset, true), now, free + p.delay})
+			arrives := free + p.delay
+			if now >= p.queueFrom {
+				arrives += p.queue
+			}
+			up = append(up, sent{speaker.send(stamp(now)+p.offset, true), now, arrives})
 		}
 		if now%1000 == 0 {
 			down = append(down, sent{header: receiver.send(stamp(now), false), arrives: now + p.delay})
@@ -92,6 +98,13 @@ func TestAudioOfAStallIsDropped(t *testing.T) {
 		assert.LessOrEqual(t, slowest, 20+maxLateness, "nothing late is heard")
 		frames, slowest := o.between(end+100, end+2100)
 		assert.Equal(t, []int{100, 20}, []int{frames, slowest}, "it resumes within a round trip and a few frames")
+	}
+}
+
+func TestAudioPassesTheQueueOfADownload(t *testing.T) {
+	for _, queue := range []int{400, 500, 700, 1000, 1800} {
+		frames, _ := path{delay: 20, queueFrom: 3000, queue: queue}.run(30_000).between(8000, 28_000)
+		assert.Equal(t, 1000, frames, "behind %d ms", queue)
 	}
 }
 

@@ -38,6 +38,8 @@ type Transport struct {
 	flow        *flow
 	limits      port.Client
 	silentTicks atomic.Int32
+	unsent      lossMeter            // of the audio for the client
+	late        lossMeter            // of the audio from the client
 	link        atomic.Pointer[link] // nil until connected
 	packet      packetBuffer         // for SendRTP
 
@@ -117,6 +119,7 @@ func (t *Transport) receive(l *link, b []byte) (refusal Status, refused bool) {
 	defer t.sender.Leave()
 	t.whileOpen(func() {
 		for packet := range m.packets() {
+			t.late.count(arrived.isLate)
 			if arrived.isLate {
 				t.gate.Counters.Drop(metrics.Duplicate)
 			} else {
@@ -145,10 +148,12 @@ func (l *link) sendHeader() {
 // SendRTP implements transport.Transport.
 func (t *Transport) SendRTP(header *rtp.Header, payload []byte) error {
 	l := t.link.Load()
-	switch {
-	case l == nil:
+	if l == nil {
 		return transport.ErrClosed
-	case t.flow.congested.Load():
+	}
+	isCongested := t.flow.congested.Load()
+	t.unsent.count(isCongested)
+	if isCongested {
 		return errCongested
 	}
 	packet, err := framePacket(&t.packet, header, payload)
@@ -160,6 +165,8 @@ func (t *Transport) SendRTP(header *rtp.Header, payload []byte) error {
 
 // Tick implements transport.Transport.
 func (t *Transport) Tick() {
+	t.unsent.tick()
+	t.late.tick()
 	l := t.link.Load()
 	switch {
 	case l == nil:
@@ -181,6 +188,9 @@ func (t *Transport) Route() transport.Route { return transport.Route{WebSocket: 
 
 // RoundTrip returns the smoothed round-trip time, or 0 until it is measured.
 func (t *Transport) RoundTrip() time.Duration { return t.flow.measuredRoundTrip() }
+
+// Loss returns the fractions of the recent audio to and from the client that the server has dropped.
+func (t *Transport) Loss() (downlink, uplink float64) { return t.unsent.fraction(), t.late.fraction() }
 
 // SendRTCP implements transport.Transport.
 func (*Transport) SendRTCP([]rtcp.Packet) error { return nil }

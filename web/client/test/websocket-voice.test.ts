@@ -223,6 +223,21 @@ describe("the wire format", () => {
     expect(new Flow().read(1, new Flow().write(1, writePacket(packet)))?.map(readPacket)).toEqual([packet]);
   });
 
+  it.each([400, 700, 1_500])("sends all audio again soon after other traffic has added %d ms", (queue) => {
+    const [client, server] = [new Flow(), new Flow()];
+    const up: { arrives: number; message: Uint8Array<ArrayBuffer> }[] = [];
+    let dropped = 0;
+    for (let now = 20; now <= 20_000; now += 20) {
+      if (client.congested) dropped += Number(now > 8_000);
+      else up.push({ arrives: now + 40 + (now > 3_000 ? queue : 0), message: client.write(now, Uint8Array.of(1)) });
+      while (up[0] && up[0].arrives <= now) {
+        server.read(now, up.shift()!.message);
+        if (server.owesAcknowledgement) client.read(now, server.write(now));
+      }
+    }
+    expect(dropped).toBe(0);
+  });
+
   it("reads any bytes without throwing", () => {
     const property = fc.property(fc.uint8Array({ maxLength: 90, size: "max" }), (bytes) => {
       const message = new Uint8Array(bytes);

@@ -8,8 +8,11 @@ const ACKNOWLEDGE_EVERY = 200;
 /** Milliseconds of audio that may be unacknowledged beyond the round trip, counted in steps. */
 const MAX_IN_FLIGHT = 600;
 const FLIGHT_STEP = 100;
+/** The steps in flight that may be too recent for an acknowledgement. */
+const DRAINED_STEPS = ACKNOWLEDGE_EVERY / FLIGHT_STEP + 1;
+const DRAIN_EVERY = 5_000;
 /** It is assumed until one is measured. */
-const LONGEST_ROUND_TRIP = 1_000;
+const LONGEST_ROUND_TRIP = 2_000;
 
 /** Milliseconds from one time to another on a clock that wraps around. */
 function between(earlier: number, later: number): number {
@@ -21,6 +24,8 @@ export class Flow {
   /** Smoothed, in milliseconds. */
   roundTrip: number | undefined;
   #quickest = LONGEST_ROUND_TRIP;
+  #isDraining = false;
+  #drainedAt: number | undefined;
   /** When the last unacknowledged audio of each step was sent, by the step's number. */
   readonly #inFlight = new Map<number, number>();
   /** The server's time of its last message, and of the last one acknowledged. */
@@ -30,7 +35,7 @@ export class Flow {
 
   /** Whether audio would only queue up, and must be dropped. */
   get congested(): boolean {
-    return this.#inFlight.size * FLIGHT_STEP > this.#quickest + MAX_IN_FLIGHT;
+    return this.#isDraining || this.#inFlight.size * FLIGHT_STEP > this.#quickest + MAX_IN_FLIGHT;
   }
 
   get owesAcknowledgement(): boolean {
@@ -49,6 +54,7 @@ export class Flow {
     view.setUint16(HEADER, packet.length);
     message.set(packet, HEADER + LENGTH);
     this.#inFlight.set(Math.floor(now / FLIGHT_STEP), now);
+    this.#updateCongestion(now);
     return message;
   }
 
@@ -68,6 +74,7 @@ export class Flow {
     this.#receivedAt = now;
     const acknowledged = view.getUint32(4);
     if (acknowledged !== 0) this.#acknowledge(acknowledged, between(acknowledged, now) - view.getUint16(8));
+    this.#updateCongestion(now);
     return packets;
   }
 
@@ -76,5 +83,16 @@ export class Flow {
     this.#quickest = Math.min(this.#quickest, sample);
     this.roundTrip = (7 * (this.roundTrip ?? sample) + sample) / 8;
     for (const [step, sentAt] of this.#inFlight) if (between(sentAt, upTo) >= 0) this.#inFlight.delete(step);
+  }
+
+  /** Now and then the audio drains, and the round trip is measured anew: a queue that remains is of other traffic. */
+  #updateCongestion(now: number): void {
+    if (this.#isDraining && this.#inFlight.size <= DRAINED_STEPS) {
+      this.#isDraining = false;
+      this.#drainedAt = now;
+      this.#quickest = LONGEST_ROUND_TRIP;
+    }
+    const mayDrain = this.#drainedAt === undefined || between(this.#drainedAt, now) >= DRAIN_EVERY;
+    this.#isDraining ||= mayDrain && this.congested;
   }
 }
