@@ -137,7 +137,8 @@ func (r *run) adviceForBlocked(w mediaPath, blocked *blockedError) string {
 			advice,
 		)
 	}
-	return advice + " If they are open, this network is blocking it."
+	return advice + " At home, also forward them in the router. Behind a tunnel or proxy, set --media-ip to the " +
+		"server's own public address or host name. If all that is done, this network is blocking it."
 }
 
 // portsOf formats the range of media ports, one per media worker.

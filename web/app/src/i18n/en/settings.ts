@@ -67,7 +67,7 @@ export const test = {
   networkBlocks: (protocol: string, ports: string) =>
     `This works for others, so your network is blocking it. Ask your network admin to allow outbound ${protocol}${ports && ` to port ${ports}`}.`,
   serverBlocks: (protocol: string, ports: string) =>
-    `No one has connected this way yet. Ask the server admin to open ${protocol}${ports && ` port ${ports}`} in the firewall. If it’s already open, your network is blocking it.`,
+    `No one has connected this way yet. Ask the server admin to open ${protocol}${ports && ` port ${ports}`} in the firewall and router, and behind a tunnel to set --media-ip. If that’s done, your network is blocking it.`,
   again: "Test again",
   copy: "Copy results",
   copied: "Results copied.",

@@ -65,7 +65,7 @@ export const test: typeof en.test = {
   networkBlocks: (protocol, ports) =>
     `其他人可以通过此方式连接，因此是您的网络阻止了它。请网络管理员放行 ${protocol}${ports && `（端口 ${ports}）`}。`,
   serverBlocks: (protocol, ports) =>
-    `尚无人通过此方式连接。请服务器管理员在防火墙中开放 ${protocol}${ports && ` 端口 ${ports}`}。如果已开放，则是您的网络阻止了它。`,
+    `尚无人通过此方式连接。请服务器管理员在防火墙和路由器中开放 ${protocol}${ports && ` 端口 ${ports}`}，使用隧道时还要设置 --media-ip。如果都已完成，则是您的网络阻止了它。`,
   again: "重新检测",
   copy: "复制结果",
   copied: "结果已复制。",
