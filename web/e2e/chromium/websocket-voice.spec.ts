@@ -75,6 +75,28 @@ test("voice moves to a WebSocket behind a firewall, and back when that opens", a
 test.describe("with --websocket-voice=first", () => {
   test.use({ serverOptions: { flags: ["--websocket-voice=first", "--merge-audio-above=1"] } });
 
+  test("a video call releases the camera that it cannot send", async ({ person, server }) => {
+    const [ada, ben] = [await person("Ada C"), await person("Ben C")];
+    await Firewall.around(ada.page, server);
+    await ben.beOnline();
+    await ada.beOnline();
+    const cameras = await ada.page.evaluateHandle(() => {
+      const opened: MediaStreamTrack[] = [];
+      const open = navigator.mediaDevices.getUserMedia.bind(navigator.mediaDevices);
+      navigator.mediaDevices.getUserMedia = async (constraints) => {
+        const stream = await open(constraints);
+        opened.push(...stream.getVideoTracks());
+        return stream;
+      };
+      return opened;
+    });
+    await ben.call(ada, "video");
+    await ada.accept("video");
+    await expectToHearEachOther(ada, ben);
+    await expect(ada.page.getByText("Video is unavailable: ")).toHaveCount(1);
+    await expect.poll(() => cameras.evaluate((all) => all.map(({ readyState }) => readyState))).toEqual(["ended"]);
+  });
+
   for (const key of [undefined, newRoomKey()]) {
     const kind = key ? "an encrypted room" : "a room";
     test(`${kind} has voice whispers and screen audio over a WebSocket`, async ({

@@ -41,6 +41,8 @@ export class Video {
   readonly #room: VoiceRoom;
   readonly #publishing: LivePublishing;
   readonly #people: () => readonly Participant[];
+  /** The user has asked for the camera while video was blocked. */
+  #wantedCamera = $state(false);
   #requested: boolean;
   #closed = false;
   readonly #stops: (() => void)[];
@@ -146,7 +148,8 @@ export class Video {
   /** Whether that keeps somebody's video from the user, or theirs from the others. */
   get isMissed(): boolean {
     const isOn = ({ camera, screen }: Participant) => camera || screen;
-    return this.isBlocked && (this.camera !== null || this.screen !== null || this.#people().some(isOn));
+    const isOwnMissed = this.camera !== null || this.screen !== null || this.#wantedCamera;
+    return this.isBlocked && (isOwnMissed || this.#people().some(isOn));
   }
 
   /** The localized reason why the user cannot publish; empty if they can. What is on already waits for WebRTC. */
@@ -192,7 +195,13 @@ export class Video {
   async cameraOn(): Promise<void> {
     const { camera, toasts } = this.#page;
     const deniedReason = this.refusal("camera");
-    if (deniedReason) return toasts.show(deniedReason);
+    if (deniedReason) {
+      if (!this.camera) camera.close(); // a call's preview has opened it
+      // The banner says why video is blocked.
+      if (this.#prohibition("camera")) toasts.show(deniedReason);
+      else this.#wantedCamera = true;
+      return;
+    }
     this.cameraOpening = true;
     try {
       const track = await camera.ready();
