@@ -72,11 +72,11 @@ func (r *Room) limit() int {
 	return r.cfg.Limit
 }
 
-// RotateKeys starts the next epoch. Repeating the current one changes nothing. It fails with ErrNotEncrypted, or with
-// ErrStaleEpoch unless the epoch is the next one.
+// RotateKeys starts the next epoch of an encrypted room or a group call. Repeating the current one changes nothing. It
+// fails with ErrNotEncrypted, or with ErrStaleEpoch unless the epoch is the next one.
 func (r *Room) RotateKeys(_ time.Time, keys Keys) ([]Event, error) {
 	switch {
-	case !r.Encrypted():
+	case !r.Encrypted() && !IsCall(r.name):
 		return nil, ErrNotEncrypted
 	case keys == r.keys:
 		return nil, nil

@@ -41,11 +41,19 @@ type backlinks struct {
 	seatChanged      event[*live.Seat]
 	retentionChanged event[struct{}]
 	callChanged      event[call.Call]
+	ringChanged      event[call.Call]
+	membersDeparted  event[formerMembers]
 	messageSent      event[bots.Message]
 }
 
 // departure is a user who has left a room.
 type departure struct{ room, user string }
+
+// formerMembers are users who have left a group chat, or were removed.
+type formerMembers struct {
+	conversation string
+	users        []string
+}
 
 // late is a value that New sets after handing out the means to get it. It is safe for concurrent use.
 type late[T any] struct{ value atomic.Pointer[T] }

@@ -99,9 +99,10 @@ func newChat(b *base, users userArea, hooks webhooks, rooms roomArea, endpoint *
 				Seq:          p.Seq,
 			})
 		},
-		Queues: b.queues,
-		Tasks:  b.tasks,
-		Log:    b.log,
+		OnDeparted: func(id string, users []string) { b.back.membersDeparted.emit(formerMembers{id, users}) },
+		Queues:     b.queues,
+		Tasks:      b.tasks,
+		Log:        b.log,
 	}
 	if !b.cfg.NoPreviews {
 		cfg.FetchPreview = linkpreview.New(b.cfg.AllowRequestsTo).Fetch
@@ -218,6 +219,7 @@ func newPush(b *base, users userArea, chat chatArea, voice voiceArea) []endpoint
 		Nodes:         b.cfg.Nodes,
 		Conversations: chat.conversations,
 		Calls:         voice.calls,
+		Rings:         voice.rings,
 		Privacy:       users.privacy,
 		Address:       b.cfg.Address,
 		Allowed:       b.cfg.AllowRequestsTo,
@@ -228,6 +230,7 @@ func newPush(b *base, users userArea, chat chatArea, voice voiceArea) []endpoint
 	b.back.notifier.set(notifier)
 	b.back.reachable.set(notifier.Reachable)
 	b.back.callChanged.subscribe(notifier.Called)
+	b.back.ringChanged.subscribe(notifier.Called)
 	b.add(notifier.Module())
 	return notifier.Endpoints()
 }

@@ -34,10 +34,11 @@ import (
 type Config struct {
 	SFU   *sfu.SFU
 	Nodes *cluster.Nodes // New registers its RPC handlers here
-	// Presence, Locator and Calls are shared by all nodes. If nil, calls work only within a node.
+	// Presence, Locator, Calls and Rings are shared by all nodes. If nil, calls and rings work only within a node.
 	Presence Presence
 	Locator  online.Locator
 	Calls    call.Store
+	Rings    call.Store
 	// Inbox stores whispers, and must be set if Storage is nil. With Storage it is optional, and holds whispers of
 	// an earlier release that are delivered too.
 	Inbox whisper.Inbox

@@ -56,7 +56,7 @@ func New(cfg Config) *Server {
 	endpoint.Install(signaling.Features{
 		Modules:     b.modules,
 		Greeter:     greeter,
-		AdmitToCall: voice.calls.Admit,
+		AdmitToCall: voice.admitToCall,
 		Access:      users.access,
 		Invitations: users.grants,
 		InviteCodes: users.codes,

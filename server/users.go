@@ -80,7 +80,9 @@ func newGreeter(b *base, users userArea, rooms roomArea, voice voiceArea, accoun
 	})
 	b.back.seatChanged.subscribe(func(seat *live.Seat) { permitted.SeatChanged(seat) })
 	b.add(permitted.Module())
-	greeter := welcome.Greeter{Calls: voice.calls.Begin, Home: accounts.home, Permissions: permitted.Subscribe}
+	greeter := welcome.Greeter{
+		Calls: voice.calls.Begin, Rings: voice.rings.Begin, Home: accounts.home, Permissions: permitted.Subscribe,
+	}
 	if !b.hasDatabase() {
 		return greeter
 	}

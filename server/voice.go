@@ -22,6 +22,8 @@ import (
 
 // voiceArea has what later areas need of the voice features.
 type voiceArea struct {
+	ringArea
+
 	calls  *call.Calls
 	remote *remotecontrol.Service
 }
@@ -54,9 +56,11 @@ func newVoice(
 	sounds := soundboard.New(b.ctx, board)
 	echo := echotest.New(b.ctx, echotest.Config{SFU: b.cfg.SFU, Tasks: b.tasks})
 	b.add(whispers.Module(), sounds.Module(), echo.Module())
+	calls := newCalls(b, users, hooks, endpoint.Sessions(), chat)
 	return voiceArea{
-		calls:  newCalls(b, users, hooks, endpoint.Sessions(), chat),
-		remote: newRemoteControl(b, users, endpoint.Auth()),
+		ringArea: newRings(b, users, calls, voiceRooms{rooms, endpoint.Sessions()}, chat),
+		calls:    calls,
+		remote:   newRemoteControl(b, users, endpoint.Auth()),
 	}
 }
 
@@ -97,7 +101,8 @@ func newCalls(b *base, users userArea, hooks webhooks, sessions *signaling.Sessi
 		b.back.callChanged.subscribe(hooks.Called)
 	}
 	b.back.userLeft.subscribe(func(d departure) {
-		if room.IsCall(d.room) && !voicewhisper.IsRoom(d.room) {
+		_, isOfGroupChat := room.GroupChatOf(d.room)
+		if room.IsCall(d.room) && !voicewhisper.IsRoom(d.room) && !isOfGroupChat {
 			calls.Left(d.room, d.user)
 		}
 	})
@@ -120,16 +125,21 @@ func (users userArea) mayConnectLater(user string) bool {
 	return (!foreign || users.access.HasAccount(user)) && users.access.RestrictionsOf(user, "")&policy.ServerBan == 0
 }
 
-// callRecord returns the entry for a finished call in its parties' conversation.
+// callRecord returns the entry for a finished call or ring in its parties' conversation.
 func callRecord(c call.Call, duration time.Duration) conversation.Call {
-	return conversation.Call{
+	record := conversation.Call{
 		ID:       c.ID,
 		From:     identity.User{ID: c.From, Name: c.FromName},
 		To:       c.To,
 		Media:    c.Media,
 		State:    string(c.State),
 		Duration: duration,
+		Ring:     c.Invitation != nil,
 	}
+	if record.Ring && !room.IsCall(c.Room) {
+		record.Room = c.Room
+	}
+	return record
 }
 
 func newRemoteControl(b *base, users userArea, auth *signaling.Auth) *remotecontrol.Service {

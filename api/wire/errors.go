@@ -114,6 +114,8 @@ type ErrorData struct {
 	Newcomer bool `json:"newcomer,omitempty"`
 	// The callee's status is do not disturb.
 	DoNotDisturb bool `json:"doNotDisturb,omitempty"`
+	// The user who was to be rung cannot join the room.
+	NoAccess bool `json:"noAccess,omitempty"`
 	// Another session of the user is in voice instead: the room that it has entered, which may be a call's.
 	Elsewhere string `json:"elsewhere,omitempty"`
 	// The server's disk or bucket is full, whatever the caller's quota.

@@ -30,9 +30,11 @@ const (
 	// Merging nodes hold standby replicas, and merge partitioned rooms by their stamps. They also know paused and
 	// suspended listen links, and idle caption demands (v0.2.0).
 	Merging Capability = iota + 1
+	// GroupCalls nodes know rings, keep the room of a call that has grown, and accept key rotations in it (v0.3.0).
+	GroupCalls
 
 	// Current is the capability of this release.
-	Current = Merging
+	Current = GroupCalls
 )
 
 // AllHave reports whether all members have a capability.

@@ -231,6 +231,8 @@ func (p *protocol) exchanges() map[string]exchange {
 		"POST /v1/notifications/conversations/{id}/told": {security: user},
 		"GET /v1/notifications/calls/{id}":               {security: user},
 		"POST /v1/notifications/calls/{id}/decline":      {security: user},
+		"GET /v1/notifications/rings/{id}":               {security: user},
+		"POST /v1/notifications/rings/{id}/decline":      {security: user},
 	})
 }
 

@@ -1,7 +1,7 @@
 # The structs of signaling/client/protocol.go. Each gets the fields of the protocol's object of the same name, unless
 # its entry says otherwise; goType in goclient.go describes the keys. The entries keep the package's released API, so
 # change one only to add a field.
-Account: {embed: Person, omit: [locked, invite]}
+Account: {embed: Person, omit: [locked, invite, ban]}
 Aside: {order: [id, from, to, people, commit, ended]}
 AsideEvent:
 AsidePerson:
@@ -22,7 +22,7 @@ BroadcastSettings:
 BroadcastStatus:
 ByProvider: {from: POST /v1/account/provider}
 Call: {omitempty: true}
-CallEnd: {from: CallRecord}
+CallEnd: {from: CallRecord, omit: [people]} # a slice would keep it from being compared
 CallEvent: {from: CallResult}
 Caption: {notes: {text: 'In an encrypted room, see [Encryption.OpenCaption].'}}
 CaptionCancelled:
@@ -47,6 +47,7 @@ ConnectParams:
 ConnectResult:
   order: [session, user, resume, resumed, removed, guest, serverTime, node, iceServers, calls, limits, userState,
     grants, expires, guests, phone, home, transcribes]
+  omit: [rings]
   notes: {iceServers: RTCIceServer dictionaries.}
   types: {iceServers: json.RawMessage, userState: UserState, permissions: '*Permissions'}
   tags: {separateScreenAudio: 'separateScreenAudio,omitempty'}

@@ -179,6 +179,7 @@ func serve(
 		SFU:             media,
 		Inbox:           deps.inbox,
 		Calls:           deps.calls,
+		Rings:           deps.rings,
 		Presence:        deps.presence,
 		Locator:         deps.locator,
 		Nodes:           deps.nodes,

@@ -39,6 +39,7 @@ type clusterDeps struct {
 	inbox    whisper.Inbox    // nil: use the database
 	memory   *storage.DB      // in-memory database for a node-local inbox, or nil
 	calls    call.Store       // nil: in memory
+	rings    call.Store       // likewise
 	redis    *redisconn.Redis // nil without --redis
 
 	closePresence func(context.Context) error // nil without Redis
@@ -94,6 +95,7 @@ func (n *clusterDeps) openStores(cfg *settings.Server) (err error) {
 		n.log.Debug("private message migration skipped", "err", err)
 	}
 	n.calls = redisstore.NewCalls(n.redis, call.DefaultLimits(cfg.Grace), nil)
+	n.rings = redisstore.NewRings(n.redis, call.RingLimits(cfg.Grace))
 	return nil
 }
 

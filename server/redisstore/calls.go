@@ -40,6 +40,7 @@ const callKeysLifetime = time.Hour
 // Calls is the [call.Store] that all nodes share.
 type Calls struct {
 	redis  *redisconn.Redis
+	prefix string // of all keys
 	limits call.Limits
 	now    func() time.Time
 }
@@ -61,12 +62,20 @@ type storedCall struct {
 	AnsweredAt int64        `json:"answered_at,omitempty"`
 	Backend    bool         `json:"backend,omitempty"`
 	Offline    bool         `json:"offline,omitempty"`
+	Grown      bool         `json:"grown,omitempty"`
+
+	Invitation *call.Invitation `json:"invitation,omitempty"`
 }
 
 // NewCalls returns a store backed by r. now is the clock for expiry; nil uses Redis's, so that node clocks need
 // not agree. limits should be the same on all nodes, with a lease below one hour.
 func NewCalls(r *redisconn.Redis, limits call.Limits, now func() time.Time) *Calls {
-	return &Calls{redis: r, limits: limits, now: now}
+	return &Calls{redis: r, prefix: "hubbub:{calls}:", limits: limits, now: now}
+}
+
+// NewRings returns the store of rings. Its keys are apart from those of calls, which earlier releases read.
+func NewRings(r *redisconn.Redis, limits call.Limits) *Calls {
+	return &Calls{redis: r, prefix: "hubbub:{rings}:", limits: limits}
 }
 
 // Create implements [call.Store].
@@ -76,7 +85,7 @@ func (s *Calls) Create(ctx context.Context, c call.Call) error {
 		return err
 	}
 	c.State = call.Ringing
-	run := &redisconn.Command{Script: callCreate, Keys: callKeysOf(c), Args: []any{
+	run := &redisconn.Command{Script: callCreate, Keys: s.keysOf(c), Args: []any{
 		s.clock(), c.ID, encoded, s.ttlMillis(c), s.limits.PerCaller, s.limits.PerCallee, s.limits.Total,
 		callKeysLifetime.Milliseconds(),
 	}}
@@ -115,7 +124,7 @@ func (s *Calls) Transition(ctx context.Context, c call.Call, to call.State) (cal
 	if err != nil {
 		return call.Call{}, false, err
 	}
-	run := &redisconn.Command{Script: callTransition, Keys: callKeysOf(c), Args: []any{
+	run := &redisconn.Command{Script: callTransition, Keys: s.keysOf(c), Args: []any{
 		s.clock(), c.ID, string(c.State), string(to), s.ttlMillis(next), s.limits.Total,
 		callKeysLifetime.Milliseconds(), encoded,
 	}}
@@ -142,7 +151,7 @@ func (s *Calls) Renew(ctx context.Context, c call.Call) (call.Call, error) {
 	if err != nil {
 		return call.Call{}, err
 	}
-	run := &redisconn.Command{Script: callRenew, Keys: callKeysOf(c), Args: []any{
+	run := &redisconn.Command{Script: callRenew, Keys: s.keysOf(c), Args: []any{
 		s.clock(), c.ID, encoded, s.limits.Lease.Milliseconds(), callKeysLifetime.Milliseconds(),
 	}}
 	if err := s.redis.Run(ctx, run); err != nil {
@@ -157,7 +166,7 @@ func (s *Calls) Renew(ctx context.Context, c call.Call) (call.Call, error) {
 
 // Get implements [call.Store].
 func (s *Calls) Get(ctx context.Context, id string) (call.Call, error) {
-	calls, err := s.read(ctx, callKeys(), s.clock(), id)
+	calls, err := s.read(ctx, s.keys(), s.clock(), id)
 	if err != nil {
 		return call.Call{}, fmt.Errorf("reading a call: %w", err)
 	}
@@ -169,7 +178,7 @@ func (s *Calls) Get(ctx context.Context, id string) (call.Call, error) {
 
 // OfUser implements [call.Store].
 func (s *Calls) OfUser(ctx context.Context, user string) ([]call.Call, error) {
-	calls, err := s.read(ctx, callKeys(user), s.clock(), "")
+	calls, err := s.read(ctx, s.keys(user), s.clock(), "")
 	if err != nil {
 		return nil, fmt.Errorf("reading a user's calls: %w", err)
 	}
@@ -232,6 +241,8 @@ func encodeCall(c call.Call) ([]byte, error) {
 		AnsweredAt: c.AnsweredAt,
 		Backend:    c.Backend,
 		Offline:    c.Offline,
+		Grown:      c.Grown,
+		Invitation: c.Invitation,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("encoding a call: %w", err)
@@ -254,25 +265,25 @@ func decodeCall(record string) (call.Call, error) {
 		ID: c.ID, From: c.From, FromName: c.FromName, To: c.To, ToName: c.ToName,
 		Media: c.Media, Room: c.Room, State: call.State(state), Expires: time.UnixMilli(c.Expires),
 		Network: c.Network, PlacedBy: c.PlacedBy, AnsweredBy: c.AnsweredBy,
-		AnsweredAt: c.AnsweredAt, Backend: c.Backend, Offline: c.Offline,
+		AnsweredAt: c.AnsweredAt, Backend: c.Backend, Offline: c.Offline, Grown: c.Grown, Invitation: c.Invitation,
 	}, nil
 }
 
-// callKeys returns the global call keys and those of the users. The hash tag in braces puts them in one Redis Cluster
+// keys returns the global call keys and those of the users. The hash tag in braces puts them in one Redis Cluster
 // slot: see calls.lua.
-func callKeys(users ...string) []string {
-	keys := []string{"hubbub:{calls}:records", "hubbub:{calls}:live", "hubbub:{calls}:finished"}
+func (s *Calls) keys(users ...string) []string {
+	keys := []string{s.prefix + "records", s.prefix + "live", s.prefix + "finished"}
 	for _, user := range users {
-		keys = append(keys, "hubbub:{calls}:of:"+user)
+		keys = append(keys, s.prefix+"of:"+user)
 	}
 	return keys
 }
 
-// callKeysOf returns all keys that scripts need to change a call.
-func callKeysOf(c call.Call) []string {
+// keysOf returns all keys that scripts need to change a call.
+func (s *Calls) keysOf(c call.Call) []string {
 	network := ""
 	if c.Network.IsValid() {
 		network = c.Network.String()
 	}
-	return append(callKeys(c.From, c.To), "hubbub:{calls}:from:"+network)
+	return append(s.keys(c.From, c.To), s.prefix+"from:"+network)
 }

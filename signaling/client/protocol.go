@@ -202,9 +202,11 @@ type Call struct {
 	ToBot bool `json:"toBot,omitempty"`
 	// Started with `create_call`. Each party gets it as a call from the other.
 	Backend bool `json:"backend,omitempty"`
+	// With `ended`: the two have agreed to add somebody, and stay in `room`, which is now a group call.
+	Grown bool `json:"grown,omitempty"`
 }
 
-// CallEnd is the protocol's CallRecord. A finished call in a conversation.
+// CallEnd is the protocol's CallRecord. A call in a conversation. It has finished, unless it is a group chat's.
 type CallEnd struct {
 	// Values: "audio", "video".
 	Media string `json:"media"`
@@ -212,6 +214,10 @@ type CallEnd struct {
 	State string `json:"state"`
 	// The call's duration in milliseconds.
 	Duration int64 `json:"duration"`
+	// It was a ring, and `ended` means that it was accepted.
+	Ring bool `json:"ring"`
+	// The room that a ring has invited to. Absent for a group call.
+	Room string `json:"room"`
 }
 
 // CallEvent is the result of call or answer or hangup or create_call or end_call, and the params of the notification
@@ -780,6 +786,8 @@ type LatestPost struct {
 	Text  string   `json:"text"`
 	Files []File   `json:"files"`
 	Call  *CallEnd `json:"call"`
+	// As in the message.
+	MentionNames []MentionName `json:"mentionNames"`
 }
 
 // LayersEvent is the params of the notification layers.

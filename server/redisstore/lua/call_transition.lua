@@ -6,7 +6,7 @@
 -- ARGV[5]  TTL of the call in the new state, in milliseconds
 -- ARGV[6]  maximum number of retained finished calls
 -- ARGV[7]  minimum TTL of the keys, in milliseconds
--- ARGV[8]  call, in JSON, which replaces the stored one when it is placed, marked as offline or accepted
+-- ARGV[8]  call, in JSON, which replaces the stored one when it is placed, marked as offline, accepted or grown
 
 -- Like Call.ringsAnew.
 local function rings_anew(call, stored)
@@ -36,7 +36,11 @@ if to == 'accepted' or to == 'ringing' then
   record = to .. '\n' .. ARGV[8]
   write(id, record, ttl)
 else
-  record = to .. string.sub(record, #state + 1)
+  if cjson.decode(ARGV[8]).grown then
+    record = to .. '\n' .. ARGV[8]
+  else
+    record = to .. string.sub(record, #state + 1)
+  end
   redis.call('ZREM', KEYS[2], id)
   redis.call('ZREM', KEYS[6], id)
   redis.call('HSET', KEYS[1], id, record)

@@ -42,6 +42,14 @@ func (in changeParams) Escalation(caller.Caller) policy.Action {
 	return ""
 }
 
+// departing returns the users whom the change takes out of the conversation.
+func (in changeParams) departing(by string) []string {
+	if in.Leave {
+		return []string{by}
+	}
+	return in.Remove
+}
+
 // change renames a group, adds or removes members, leaves a conversation, or sets its notification level.
 func (s *Service) change(ctx context.Context, c caller.Caller, in changeParams) (caller.Continuation, error) {
 	id, err := parseID(in.Conversation)
@@ -89,6 +97,7 @@ func (s *Service) change(ctx context.Context, c caller.Caller, in changeParams) 
 		if err != nil {
 			return nil, toProtocolError(err)
 		}
+		s.reportDeparted(before, in.departing(c.User.ID))
 		one := []postdb.Conversation{now}
 		if err := s.store.AddLatest(ctx, one); err != nil {
 			return nil, err

@@ -136,6 +136,7 @@ func (s *Service) purge(
 func (s *Service) publishWithdrawn(gone []postdb.Conversation) {
 	for _, c := range gone {
 		users := scopeOf(c).users
+		s.reportDeparted(c, users)
 		s.publish(online.NoSender, event{Conversation: c.ID, Users: users, People: []string{}, Frame: leftFrame(c.ID)})
 		for _, user := range users {
 			s.Notifier().Read(user, "", c.ID, c.Last)

@@ -4,19 +4,14 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
-	"strings"
 	"sync/atomic"
-	"time"
 
 	"hubbub/api/caller"
-	"hubbub/api/identity"
 	"hubbub/api/objects"
 	"hubbub/api/online"
 	"hubbub/api/wire"
 	"hubbub/internal/policy"
 	"hubbub/internal/storage"
-	"hubbub/internal/storage/behind"
-	"hubbub/internal/storage/person"
 	"hubbub/service/chat/conversation/postdb"
 	"hubbub/service/chat/files/filedb"
 	"hubbub/service/chat/whisper"
@@ -418,69 +413,3 @@ func (s *Service) introduce(ctx context.Context, by string, c postdb.Conversatio
 		})
 	}
 }
-
-// Call is a finished one-to-one call.
-type Call struct {
-	ID       string
-	From     identity.User
-	To       string // user ID
-	Media    string
-	State    string
-	Duration time.Duration // since it was accepted, if known
-}
-
-// RecordCall adds a missed or ended call to the two users' conversation.
-func (s *Service) RecordCall(c Call) {
-	s.unsavedCalls.Add(1)
-	s.Tasks.Go(func() {
-		defer s.unsavedCalls.Add(-1)
-		s.storingCalls.RLock()
-		defer s.storingCalls.RUnlock()
-		// An erasure ends the user's calls, so their records follow it.
-		recently := time.Now().Add(-behind.ErasureMemory)
-		if s.Queues.ErasedSince(c.From.ID, recently) || s.Queues.ErasedSince(c.To, recently) {
-			return
-		}
-		ctx, cancel := context.WithTimeout(s.ctx, callTimeout)
-		defer cancel()
-		p := &pendingPost{service: s, to: c.To}
-		p.draft = postdb.Draft{
-			From: person.Person{ID: c.From.ID, Name: c.From.Name, Guest: strings.HasPrefix(c.From.ID, guestPrefix)},
-			Kind: postdb.KindCall, Nonce: "\x01" + c.ID, Time: time.Now(), Tag: p,
-			Call: &postdb.Call{Media: c.Media, State: c.State, Duration: c.Duration},
-		}
-		if s.outage.active() { // must not overtake buffered messages
-			s.outage.bufferUnresolved(p, c.To)
-			return
-		}
-		if erased, _ := s.store.AnyErased(ctx, c.From.ID, c.To); erased { // by another node; an error recurs below
-			return
-		}
-		from, known, err := s.lookUp(ctx, c.From.ID)
-		if known {
-			p.draft.From.Guest = from.Guest
-		}
-		persisted := false
-		if err == nil {
-			persisted, err = p.resolve(ctx)
-		}
-		if persisted {
-			_, _, err = s.store.Append(p.draft).Wait(ctx)
-		}
-		if errors.Is(err, storage.ErrUnavailable) {
-			s.outage.bufferUnresolved(p, c.To)
-		} else if err != nil {
-			s.Log.Warn("failed to store call record", "call", c.ID, "err", err)
-		}
-	})
-}
-
-// RecordRefusedCall is like RecordCall, within the caller's rate limit for messages.
-func (s *Service) RecordRefusedCall(by caller.Caller, c Call) {
-	if s.admit(by, "") == nil {
-		s.RecordCall(c)
-	}
-}
-
-// callTimeout limits storing a call record.
-const callTimeout = 10 * time.Second

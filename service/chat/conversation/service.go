@@ -55,6 +55,8 @@ type Config struct {
 	WebhookOrder WebhookOrder
 	// OnMessage is called with each new text message from a human, and its room or recipients. It must not block.
 	OnMessage func(post postdb.Post, room string, users []string)
+	// OnDeparted is called with the users who are no longer members of a group chat. It must not block. Optional.
+	OnDeparted func(conversation string, users []string)
 	// OnFilesReleased is called after a message's files are detached. It must not block. Optional.
 	OnFilesReleased func()
 	Log             *slog.Logger

@@ -80,12 +80,19 @@ type linkObject struct {
 	Picture string `json:"picture,omitempty"`
 }
 
-// callObject is a CallRecord of the protocol: a finished call in a conversation.
+// callObject is a CallRecord of the protocol: a call in a conversation. It has finished, unless it is a group chat's.
 type callObject struct {
 	Media string `json:"media" enum:"audio,video"`
 	State string `json:"state" enum:"missed,declined,cancelled,ended"`
 	// The call's duration in milliseconds.
 	Duration int64 `json:"duration,omitempty"`
+	// It was a ring, and `ended` means that it was accepted.
+	Ring bool `json:"ring,omitempty"`
+	// The room that a ring has invited to. Absent for a group call.
+	Room string `json:"room,omitempty"`
+	// In a group chat, the IDs of those who have taken part so far. `state` is `ended`, and `group_calls` says whether
+	// it still runs.
+	People []string `json:"people,omitempty"`
 }
 
 // conversationObject is a Conversation of the protocol: the message history of a persistent room, two users or a group.
@@ -122,6 +129,8 @@ type latestObject struct {
 	Text  string        `json:"text"`
 	Files []filedb.File `json:"files,omitempty"`
 	Call  *callObject   `json:"call,omitempty"`
+	// As in the message.
+	MentionNames []mentionName `json:"mentionNames,omitempty"`
 }
 
 type conversationsResult struct {
@@ -253,7 +262,9 @@ func callOnWire(c *postdb.Call) *callObject {
 	if c == nil {
 		return nil
 	}
-	return &callObject{Media: c.Media, State: c.State, Duration: c.Duration.Milliseconds()}
+	return &callObject{
+		Media: c.Media, State: c.State, Duration: c.Duration.Milliseconds(), Ring: c.Ring, Room: c.Room, People: c.People,
+	}
 }
 
 func conversationOnWire(c postdb.Conversation) conversationObject {
@@ -283,6 +294,8 @@ func conversationOnWire(c postdb.Conversation) conversationObject {
 			Text:  p.Text,
 			Files: p.Files,
 			Call:  callOnWire(p.Call),
+
+			MentionNames: namesOnWire(p.MentionNames),
 		}
 	}
 	return o

@@ -25,6 +25,14 @@ type Conversations interface {
 	NotifyUser(user, except string, frame []byte)
 }
 
+// Rings is like Calls for rings.
+type Rings interface {
+	// Find returns one of the user's rings.
+	Find(ctx context.Context, user, id string) (call.RingResult, error)
+	// Stop declines a ring on behalf of all the user's devices.
+	Stop(ctx context.Context, user, id string) (call.RingResult, error)
+}
+
 // Calls serves a service worker that shows a ringing call. Its methods block on the call store and return protocol
 // errors.
 type Calls interface {

@@ -93,7 +93,7 @@ func (n *Notifier) Read(user, device string, id postdb.ID, seq int) {
 // repeatCallWindow is the time within which a second call overrides quiet hours.
 const repeatCallWindow = 3 * time.Minute
 
-// Called handles a call state change. It does not block.
+// Called handles a state change of a call or a ring. It does not block.
 func (n *Notifier) Called(c call.Call) {
 	if c.State == call.Ringing && n.unsolicited.Admit(time.Now(), c.Network) > 0 {
 		n.Counts.WithLabelValues("limited").Inc()

@@ -207,6 +207,12 @@ func (n *Notifier) Endpoints() []endpoint.Endpoint {
 			policy.UseAccount,
 			n.declineCall,
 		),
+		endpoint.Of[struct{}, call.RingResult]("GET /v1/notifications/rings/{id}", policy.UseAccount, n.showRing),
+		endpoint.Of[struct{}, call.RingResult](
+			"POST /v1/notifications/rings/{id}/decline",
+			policy.UseAccount,
+			n.declineRing,
+		),
 	}
 }
 
@@ -250,6 +256,16 @@ func (n *Notifier) dismiss(_ context.Context, who identity.Identity, r *http.Req
 // showCall returns the state of a call.
 func (n *Notifier) showCall(ctx context.Context, who identity.Identity, r *http.Request) (any, error) {
 	return n.Calls.Find(ctx, who.User.ID, r.PathValue("id"))
+}
+
+// showRing returns the state of a ring.
+func (n *Notifier) showRing(ctx context.Context, who identity.Identity, r *http.Request) (any, error) {
+	return n.Rings.Find(ctx, who.User.ID, r.PathValue("id"))
+}
+
+// declineRing declines a ring.
+func (n *Notifier) declineRing(ctx context.Context, who identity.Identity, r *http.Request) (any, error) {
+	return n.Rings.Stop(ctx, who.User.ID, r.PathValue("id"))
 }
 
 // declineCall declines a ringing call.

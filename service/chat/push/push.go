@@ -33,6 +33,7 @@ type Config struct {
 	Nodes         rpc.Peers
 	Conversations Conversations
 	Calls         Calls
+	Rings         Rings
 	Privacy       Privacy
 	// Address is the configured public URL of the web app, if any.
 	Address string

@@ -22,6 +22,7 @@ import (
 	"hubbub/service/chat/push/pushdb"
 	"hubbub/service/chat/push/webpush"
 	"hubbub/service/user/privacy"
+	"hubbub/service/voice/call"
 )
 
 const (
@@ -259,6 +260,7 @@ type payload struct {
 	Conversation string `json:"conversation,omitempty"`
 	Seq          int    `json:"seq,omitempty"`
 	Call         string `json:"call,omitempty"`
+	Ring         string `json:"ring,omitempty"`
 	ExpiresAt    int64  `json:"expiresAt,omitempty"`
 	Over         string `json:"over,omitempty"`
 	// Quietly updates an existing notification without alerting.
@@ -274,6 +276,9 @@ func payloadOf(p pushdb.Push) payload {
 		c.Conversation = p.Conversation.String()
 	} else if p.Over == "" {
 		c.ExpiresAt = p.Until.UnixMilli()
+	}
+	if call.IsRing(p.Call) {
+		c.Call, c.Ring = "", p.Call
 	}
 	return c
 }

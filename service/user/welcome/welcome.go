@@ -20,6 +20,8 @@ type Greeter struct {
 	// Calls subscribes a client to its user's calls and passes the active ones to reply. No call notification is sent
 	// while reply runs.
 	Calls func(ctx context.Context, c *online.Client, reply func([]call.Object))
+	// Rings reads a client's rings. Its result subscribes the client like Calls, and does not wait.
+	Rings func(ctx context.Context, c *online.Client) (subscribe func(reply func([]call.RingObject)))
 	// Home describes the server and the user's account. It may wait for the database, and is nil without one.
 	Home func(ctx context.Context, who identity.Identity, origin string) *accounts.Home
 	// UserState must not block. It is nil without a database.
@@ -37,6 +39,8 @@ type connectResult struct {
 
 	// The user's active calls.
 	Calls []call.Object `json:"calls"`
+	// The rings from and to the user that have not stopped.
+	Rings []call.RingObject `json:"rings,omitempty"`
 	// The server takes phone calls; see `dial_in`.
 	Phone bool `json:"phone,omitempty"`
 	// The server has a speech-to-text service, for captions and transcripts.
@@ -61,12 +65,15 @@ func (g Greeter) Greet(
 		result.Home = g.Home(ctx, by.Identity, by.Origin)
 	}
 	result.Permissions = g.Permissions(c)
+	subscribeToRings := g.Rings(ctx, c)
 	g.Calls(ctx, c, func(calls []call.Object) {
-		// Notifications are discarded until the reply, so what they would update is read last.
-		result.Session, result.Calls = session(), calls
-		if g.UserState != nil {
-			result.UserState = new(g.UserState(c))
-		}
-		reply(result)
+		subscribeToRings(func(rings []call.RingObject) {
+			// Notifications are discarded until the reply, so what they would update is read last.
+			result.Session, result.Calls, result.Rings = session(), calls, rings
+			if g.UserState != nil {
+				result.UserState = new(g.UserState(c))
+			}
+			reply(result)
+		})
 	})
 }

@@ -1,8 +1,9 @@
-// Package call implements one-to-one calls: all the callee's devices ring, and exactly one answers.
+// Package call rings all of a user's devices, for a one-to-one call or to invite them to a room.
 //
 // [Calls] handles the call methods. A [Store] holds the authoritative state that all nodes share. table.go tracks the
 // state last sent to local users, owner.go decides which of a user's sessions has a call, timers.go handles timeouts
-// and lease renewal, and backend.go the calls that an API key starts.
+// and lease renewal, and backend.go the calls that an API key starts. [Rings] uses the same parts for invitations to a
+// room, and grow.go turns a call into a group call.
 package call
 
 import (
@@ -71,7 +72,8 @@ type Config struct {
 	Grace   time.Duration // grace period for resuming a broken connection
 	Privacy Privacy
 	Access  Access
-	// Refused, if not nil, is called with a call that do not disturb has stopped. It must not block.
+	// Refused, if not nil, is called with a call that has not rung, because its callee is offline, busy or not to be
+	// disturbed. It must not block.
 	Refused func(by caller.Caller, c Call)
 	// Clear removes all local participants from a room.
 	Clear func(room string)
@@ -102,14 +104,23 @@ type Calls struct {
 	table  *table
 	states *online.Topic[Call]
 	stale  chan struct{} // signals that the access policy's facts have changed
+	// frameFor returns the notification of a state for one device, or nil for none.
+	frameFor func(to *online.Client, c Call) []byte
 }
 
 // New starts the call service, which runs until ctx is done.
 func New(ctx context.Context, cfg Config) *Calls {
-	cs := &Calls{Config: cfg, ctx: ctx, table: newTable(cfg.Store, cfg.Grace), stale: make(chan struct{}, 1)}
-	cs.states = online.Subscribe(cfg.Hub, kindCall, rpc.Momentary, cs.onRemoteState)
+	cs := start(ctx, cfg, kindCall, DefaultLimits(cfg.Grace))
+	cs.frameFor = func(to *online.Client, c Call) []byte { return noticeCall.Frame(Result{cs.objectFor(to, c)}) }
 	rpc.Handle(cfg.Hub.Nodes, kindReach, cs.handleReach)
 	rpc.Handle(cfg.Hub.Nodes, kindAccepted, cs.handleAccepted)
+	return cs
+}
+
+// start runs one set of calls, whose states travel between nodes as events of a kind. The caller sets frameFor.
+func start(ctx context.Context, cfg Config, kind string, limits Limits) *Calls {
+	cs := &Calls{Config: cfg, ctx: ctx, table: newTable(cfg.Store, limits, cfg.Grace), stale: make(chan struct{}, 1)}
+	cs.states = online.Subscribe(cfg.Hub, kind, rpc.Momentary, cs.onRemoteState)
 	cfg.Access.Watch(func() { task.Wake(cs.stale) })
 	cfg.Tasks.Loop(ctx, cs.run)
 	cfg.Tasks.Loop(ctx, cs.recheckLoop)
@@ -136,11 +147,21 @@ func (cs *Calls) Ring(ctx context.Context, c Call, now time.Time, reply func(Res
 	c.ID = identity.NewID()
 	c.Room, c.ToName, c.State = roomOf(c.ID), callee.name, Ringing
 	c.Expires = now.Add(c.ringTime()).Truncate(time.Millisecond)
-	err = sharedstore.ErrUnavailable
+	if err := cs.create(ctx, c, callee.local); err != nil {
+		return asError(err)
+	}
+	reply(cs.resultFor("", c))
+	cs.announce(c)
+	return nil
+}
+
+// create stores a ringing call. local means that this node can serve it without the shared store.
+func (cs *Calls) create(ctx context.Context, c Call, local bool) error {
+	err := sharedstore.ErrUnavailable
 	if cs.table.shared != nil {
 		err = cs.table.shared.Create(ctx, c)
 	}
-	if errors.Is(err, sharedstore.ErrUnavailable) && callee.local {
+	if errors.Is(err, sharedstore.ErrUnavailable) && local {
 		switch {
 		case cs.table.isBusy(c.To):
 			err = ErrBusy
@@ -150,12 +171,7 @@ func (cs *Calls) Ring(ctx context.Context, c Call, now time.Time, reply func(Res
 			err = cs.table.local.Create(ctx, c)
 		}
 	}
-	if err != nil {
-		return asError(err)
-	}
-	reply(cs.resultFor("", c))
-	cs.announce(c)
-	return nil
+	return err
 }
 
 // Decline declines a ringing call on behalf of all the callee's devices.
@@ -380,7 +396,7 @@ func (cs *Calls) deliver(c Call) {
 		cs.notify(step)
 	}
 	cs.table.mu.Unlock()
-	if len(updates) > 0 && c.State.Finished() {
+	if len(updates) > 0 && c.endsRoom() {
 		cs.Tasks.Go(func() { cs.Clear(c.Room) })
 	}
 }
@@ -396,8 +412,8 @@ func (cs *Calls) notify(c Call, except ...*online.Client) {
 			continue
 		}
 		for _, client := range cs.Hub.Of(user) {
-			if !slices.Contains(except, client) {
-				client.Send(online.NoSender, noticeCall.Frame(Result{cs.objectFor(client, c)}))
+			if frame := cs.frameFor(client, c); frame != nil && !slices.Contains(except, client) {
+				client.Send(online.NoSender, frame)
 			}
 		}
 	}
@@ -406,13 +422,32 @@ func (cs *Calls) notify(c Call, except ...*online.Client) {
 // Begin subscribes a client to its user's calls. reply receives the active ones; it must respond to connect and then
 // call [online.Client.MarkReady].
 func (cs *Calls) Begin(ctx context.Context, to *online.Client, reply func([]Object)) {
-	found, err := cs.table.read(ctx, to.User)
-	switch unavailable := errors.Is(err, sharedstore.ErrUnavailable); {
-	case unavailable && to.Lineage != to.Session:
+	found, unavailable := cs.load(ctx, to.User)
+	if unavailable && to.Lineage != to.Session {
 		found = append(found, cs.acceptedElsewhere(ctx, to.User)...)
-	case err != nil && !unavailable && !errors.Is(err, context.Canceled):
+	}
+	cs.subscribe(to, found, func(active []Call) {
+		objects := make([]Object, len(active))
+		for i, c := range active {
+			objects[i] = cs.objectFor(to, c)
+		}
+		reply(objects)
+	})
+}
+
+// load returns a user's active calls, and whether those of the shared store are missing.
+func (cs *Calls) load(ctx context.Context, user string) (found []Call, unavailable bool) {
+	found, err := cs.table.read(ctx, user)
+	unavailable = errors.Is(err, sharedstore.ErrUnavailable)
+	if err != nil && !unavailable && !errors.Is(err, context.Canceled) {
 		cs.Log.Warn("failed to read calls", "err", err)
 	}
+	return found, unavailable
+}
+
+// subscribe records the calls that load has found, and passes the user's active ones to reply. No notification is sent
+// while reply runs.
+func (cs *Calls) subscribe(to *online.Client, found []Call, reply func(active []Call)) {
 	cs.table.mu.Lock()
 	defer cs.table.mu.Unlock()
 	now := time.Now()
@@ -422,19 +457,13 @@ func (cs *Calls) Begin(ctx context.Context, to *online.Client, reply func([]Obje
 		}
 	}
 	cs.table.markShown(to)
-	objects := []Object{}
-	for _, c := range cs.table.ofUser(to.User, now) {
-		if c.isShownTo(to.User) {
-			objects = append(objects, cs.objectFor(to, c))
-		}
-	}
-	reply(objects)
+	reply(slices.DeleteFunc(cs.table.ofUser(to.User, now), func(c Call) bool { return !c.isShownTo(to.User) }))
 }
 
-// HasFinished reports whether a room's call has finished, as far as this node knows.
+// HasFinished reports whether a room has ended with its call, as far as this node knows.
 func (cs *Calls) HasFinished(room string) bool {
 	c, known := cs.table.find(callOf(room))
-	return known && c.State.Finished()
+	return known && c.endsRoom()
 }
 
 // Disconnected cancels a user's outgoing ringing calls, unless the user is still connected somewhere or may resume. It

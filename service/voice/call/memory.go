@@ -105,7 +105,7 @@ func (m *MemoryStore) Transition(_ context.Context, c Call, to State) (Call, boo
 	if !to.Finished() {
 		known.Call = c
 	}
-	known.State = to
+	known.State, known.Grown = to, c.Grown
 	known.expiresAt = m.expiryOf(known.Call, now)
 	if to.Finished() {
 		m.finish(known)

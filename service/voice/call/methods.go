@@ -30,9 +30,10 @@ func (cs *Calls) callUser(ctx context.Context, c caller.Request, in callParams) 
 	}
 	defer cs.ApplyPrivacy(in.To) // a block may arrive while the call is created
 	var room string
-	err := cs.Ring(ctx, Call{
+	wanted := Call{
 		From: from.ID, FromName: from.Name, To: in.To, Media: in.Media, Network: c.Network, PlacedBy: c.Lineage,
-	}, c.Received, func(r Result) {
+	}
+	err := cs.Ring(ctx, wanted, c.Received, func(r Result) {
 		room = r.Call.Room
 		c.Reply(r)
 		c.LogAction("call", "call", r.Call.ID, "from", from.ID, "to", in.To, "media", in.Media)
@@ -40,7 +41,20 @@ func (cs *Calls) callUser(ctx context.Context, c caller.Request, in callParams) 
 	if err == nil {
 		cs.ClaimVoice(ctx, c.Seat, room)
 	}
+	cs.reportUnreached(c.Caller, wanted, err)
 	return nil, err
+}
+
+// reportUnreached reports a call as missed if err says that its callee is offline or busy.
+func (cs *Calls) reportUnreached(by caller.Caller, c Call, err error) {
+	refusal, isRefusal := errors.AsType[*wire.Error](err)
+	if !isRefusal || cs.Refused == nil {
+		return
+	}
+	if refusal.Code == wire.Offline.Code || refusal.Code == wire.Busy.Code {
+		c.ID, c.State = identity.NewID(), Missed
+		cs.Refused(by, c)
+	}
 }
 
 type answerParams struct {

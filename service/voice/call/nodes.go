@@ -14,6 +14,8 @@ import (
 // Inter-node RPC kinds.
 const (
 	kindCall     = "call"           // a call's state changed
+	kindRing     = "ring"           // a ring's state changed; since node.GroupCalls
+	kindAdmitted = "ring admission" // may a user who is connected to the node enter a room? Since node.GroupCalls
 	kindReach    = "reach"          // is a user connected to the node, or expected to resume?
 	kindAccepted = "accepted calls" // of a user; nodes of v0.1.0 do not know it
 )
@@ -167,6 +169,8 @@ func (cs *Calls) locate(ctx context.Context, user string) (calleeInfo, error) {
 // sharesCalls reports whether a user who connects later finds a call, on whichever node.
 func (cs *Calls) sharesCalls() bool { return cs.table.shared != nil || cs.Hub.Nodes.IsStandalone() }
 
+func errOffline() error { return wire.Offline.Error("the user is not connected") }
+
 // reach finds a user who is connected to any node or reachable by push notification. The error is a protocol error.
 func (cs *Calls) reach(ctx context.Context, user string) (calleeInfo, error) {
 	if devices := cs.Hub.Of(user); len(devices) > 0 {
@@ -179,7 +183,7 @@ func (cs *Calls) reach(ctx context.Context, user string) (calleeInfo, error) {
 				return calleeInfo{name: name, local: cs.Hub.Nodes.IsStandalone()}, nil
 			}
 		}
-		return calleeInfo{}, wire.Offline.Error("the user is not connected")
+		return calleeInfo{}, errOffline()
 	}
 	return calleeInfo{name: response.Name, connected: true}, nil
 }

@@ -22,6 +22,8 @@ type Object struct {
 	ToBot bool `json:"toBot,omitempty"`
 	// Started with `create_call`. Each party gets it as a call from the other.
 	Backend bool `json:"backend,omitempty"`
+	// With `ended`: the two have agreed to add somebody, and stay in `room`, which is now a group call.
+	Grown bool `json:"grown,omitempty"`
 }
 
 // Result is a CallResult of the protocol: a response or notification about one call.
@@ -33,6 +35,7 @@ func toObject(c Call) Object {
 	return Object{
 		ID: c.ID, From: identity.User{ID: c.From, Name: c.FromName}, To: identity.User{ID: c.To, Name: c.ToName},
 		Media: c.Media, Room: c.Room, State: c.State, ExpiresAt: c.Expires.UnixMilli(), Backend: c.Backend,
+		Grown: c.Grown,
 	}
 }
 

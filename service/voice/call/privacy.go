@@ -27,7 +27,7 @@ func (cs *Calls) EndUnwanted(user string, hasBlocked func(user, other string) bo
 					cs.Log.Debug("failed to end a call after a block", "err", err) // usually, another node has ended it
 				}
 			})
-		case !doNotDisturb || c.State != Ringing:
+		case !doNotDisturb || c.State != Ringing || c.isProposal():
 		case c.Pending() && c.To == user:
 			cs.Tasks.Go(func() { cs.checkCallee(cs.ctx, c) })
 		case c.RingsFor() == user:

@@ -56,7 +56,14 @@ type Call struct {
 	Offline bool
 	// EndedBy is the user or API key that has finished the call, if one has. It is not stored.
 	EndedBy string
+	// Grown means that the call has ended by becoming a group call, whose participants stay in its room.
+	Grown bool `json:",omitempty"`
+	// Invitation is set for a ring, whose Room is the sender's. A ring is never Accepted: it has Ended once it is answered.
+	Invitation *Invitation `json:",omitempty"`
 }
+
+// endsRoom reports whether the call is over and nobody may stay in its room.
+func (c Call) endsRoom() bool { return c.State.Finished() && !c.Grown && c.Invitation == nil }
 
 // ownerFor returns the lineage of the session that has the call for one of its parties, or "" if none has.
 func (c Call) ownerFor(user string) string {
@@ -102,7 +109,8 @@ type Store interface {
 	// Transition changes a call's state if it is still in c's state (compare-and-set). It returns the current call and
 	// whether it changed. Of concurrent transitions from one state, on any nodes, exactly one succeeds. A transition to
 	// Ringing places a pending call or marks a call as Offline, and succeeds only if that is new. It and accepting store c,
-	// and fail with ErrBusy if either party is in another accepted call. An unknown call yields ErrNoCall.
+	// and fail with ErrBusy if either party is in another accepted call. Finishing stores c.Grown. An unknown call yields
+	// ErrNoCall.
 	Transition(ctx context.Context, c Call, to State) (current Call, changed bool, err error)
 	// Renew extends an accepted call by Limits.Lease while one party is connected, restoring it if the store has lost
 	// it. It returns the current call, which may have finished.

@@ -86,9 +86,9 @@ func (a *timerHeap) Pop() any {
 	return known
 }
 
-func newTable(shared Store, grace time.Duration) *table {
+func newTable(shared Store, limits Limits, grace time.Duration) *table {
 	return &table{
-		shared: shared, local: NewMemoryStore(DefaultLimits(grace), time.Now),
+		shared: shared, local: NewMemoryStore(limits, time.Now),
 		renewInterval: RenewInterval(grace), changed: make(chan struct{}, 1),
 		calls: make(map[string]*knownCall), active: make(map[string][]*knownCall),
 	}

@@ -27,7 +27,7 @@ import (
 // the final one.
 func TestCallTableStatesAreMonotonic(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		b := newTable(nil, time.Minute)
+		b := newTable(nil, DefaultLimits(time.Minute), time.Minute)
 		now := time.Now()
 		c := Call{ID: "1", From: "ana", To: "ben", Expires: now.Add(ringTimeout)}
 		history := []State{Ringing, Accepted, Ended}
@@ -58,7 +58,7 @@ func TestCallTableStatesAreMonotonic(t *testing.T) {
 
 // A full table ignores new calls until an entry is removed.
 func TestCallTableIsBounded(t *testing.T) {
-	b := newTable(nil, time.Minute)
+	b := newTable(nil, DefaultLimits(time.Minute), time.Minute)
 	now := time.Now()
 	b.mu.Lock()
 	for range maxKnownCalls {
@@ -92,7 +92,7 @@ func (a *flakyStore) Renew(ctx context.Context, c Call) (Call, error) {
 func TestCallTableMovesLocalCallsToTheSharedStore(t *testing.T) {
 	limits := DefaultLimits(time.Minute)
 	shared := &flakyStore{MemoryStore: NewMemoryStore(limits, time.Now)}
-	b := newTable(shared, time.Minute)
+	b := newTable(shared, DefaultLimits(time.Minute), time.Minute)
 	c := Call{ID: "1", From: "ana", To: "ben", State: Ringing, Expires: time.Now().Add(ringTimeout)}
 	require.NoError(t, b.local.Create(t.Context(), c))
 	c, _, err := b.local.Transition(t.Context(), c, Accepted)
@@ -110,7 +110,7 @@ func TestCallTableMovesLocalCallsToTheSharedStore(t *testing.T) {
 
 // A ringing call is reported no matter how many calls finished within the last minute.
 func TestCallTableEvictsFinishedCalls(t *testing.T) {
-	b := newTable(nil, time.Minute)
+	b := newTable(nil, DefaultLimits(time.Minute), time.Minute)
 	now := time.Now()
 	b.mu.Lock()
 	defer b.mu.Unlock()

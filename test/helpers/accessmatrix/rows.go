@@ -100,6 +100,10 @@ func Rows() []Row {
 		{Name: "call", Params: `{"to":"offline","media":"audio"}`, Want: all(480)},
 		{Name: "answer", Params: `{"call":"unknown","accept":true}`, Want: all(404)},
 		{Name: "hangup", Params: `{"call":"unknown"}`, Want: all(404)},
+		{Name: "ring", Params: `{"to":"offline"}`, Want: all(409)},
+		{Name: "stop_ring", Params: `{"ring":"unknown"}`, Want: all(404)},
+		{Name: "approve_ring", Params: `{"ring":"unknown"}`, Want: all(404)},
+		{Name: "group_calls", Want: anyone},
 		{
 			Name:   "create_call",
 			Params: `{"from":"away","to":"offline","media":"audio"}`,
@@ -231,6 +235,12 @@ func Rows() []Row {
 		{
 			Name: "POST /v1/notifications/calls/{id}/decline",
 			Path: "/v1/notifications/calls/unknown/decline",
+			Want: devices(404),
+		},
+		{Name: "GET /v1/notifications/rings/{id}", Path: "/v1/notifications/rings/unknown", Want: devices(404)},
+		{
+			Name: "POST /v1/notifications/rings/{id}/decline",
+			Path: "/v1/notifications/rings/unknown/decline",
 			Want: devices(404),
 		},
 

@@ -55,6 +55,14 @@ func accountProbes() []probe {
 			name: "POST /v1/notifications/calls/{id}/decline", path: "/v1/notifications/calls/unknown/decline",
 			right: ownAccount, passes: 404,
 		},
+		{
+			name: "GET /v1/notifications/rings/{id}", path: "/v1/notifications/rings/unknown",
+			right: ownAccount, passes: 404,
+		},
+		{
+			name: "POST /v1/notifications/rings/{id}/decline", path: "/v1/notifications/rings/unknown/decline",
+			right: ownAccount, passes: 404,
+		},
 
 		{name: "GET /v1/pictures/{id}", path: "/v1/pictures/unknown", right: public, passes: 404},
 		{

@@ -62,6 +62,10 @@ func sessionProbes() []probe {
 		},
 		{name: "answer", params: `"call":"unknown","accept":true`, right: always, passes: 404},
 		{name: "hangup", params: `"call":"unknown"`, right: always, passes: 404},
+		{name: "ring", params: `"to":"no such user"`, right: may(granted, timeout), passes: 400},
+		{name: "stop_ring", params: `"ring":"unknown"`, right: always, passes: 404},
+		{name: "approve_ring", params: `"ring":"unknown"`, right: always, passes: 404},
+		{name: "group_calls", right: always},
 		{
 			name:   "create_call",
 			params: `"from":"away","to":"absent","media":"audio"`,

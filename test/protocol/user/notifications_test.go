@@ -27,6 +27,7 @@ type push struct {
 	Conversation string `json:"conversation"`
 	Seq          int    `json:"seq"`
 	Call         string `json:"call"`
+	Ring         string `json:"ring"`
 	ExpiresAt    int64  `json:"expiresAt"`
 	Over         string `json:"over"`
 	Quietly      bool   `json:"quietly"`
@@ -169,6 +170,32 @@ func TestOfflineDevicesReceiveMessageAndCallPushes(t *testing.T) {
 }
 
 // Virtual time does not advance while a socket is open, so the push service disables keep-alives.
+func TestRingIsPushedAndDeclinedFromTheNotification(t *testing.T) {
+	t.Parallel()
+	h := servePush(t, nil)
+	ada := h.ada()
+	phone, ben := h.member(ada, "ben")
+	onPhone := h.subscribe(phone)
+	var result struct {
+		Ring struct {
+			ID, Room  string
+			ExpiresAt int64
+		}
+	}
+	ada.In("tea").MustCall("ring", object{"to": ben}, &result)
+	ring := result.Ring
+	require.Equal(t, map[string]push{onPhone: {Ring: ring.ID, ExpiresAt: ring.ExpiresAt}}, h.next(1))
+
+	path := "/v1/notifications/rings/" + ring.ID
+	stranger, _ := h.member(ada, "cem")
+	require.Equal(t, http.StatusNotFound, client.Code(stranger.Do(t.Context(), http.MethodGet, path, "", nil, nil)))
+	result.Ring.Room = ""
+	require.NoError(t, phone.Do(t.Context(), http.MethodGet, path, "", nil, &result))
+	require.Equal(t, "tea", result.Ring.Room)
+	require.NoError(t, phone.Post(t.Context(), path+"/decline", object{}, nil))
+	require.Equal(t, map[string]push{onPhone: {Ring: ring.ID, Over: "declined"}}, h.next(1))
+}
+
 func TestPromptlyHandledMessagesAreNotPushed(t *testing.T) {
 	var pushed atomic.Int32
 	service := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { pushed.Add(1) }))

@@ -148,6 +148,7 @@ const (
 const (
 	CallMissed    = "missed"
 	CallCancelled = "cancelled"
+	CallEnded     = "ended"
 )
 
 // Everyone is the user ID that mentions the whole conversation.
@@ -178,8 +179,15 @@ type Reaction struct {
 // Call is the outcome of a one-to-one call.
 type Call struct {
 	Media    string // "audio" or "video"
-	State    string // CallMissed, CallCancelled, "declined" or "ended"
+	State    string // CallMissed, CallCancelled, "declined" or CallEnded
 	Duration time.Duration
+
+	Ring bool   // an invitation to a room or a group call
+	Room string // of a ring, unless that is a group call
+
+	// A group chat's call has its start in Unix milliseconds, and the IDs of those who took part.
+	Start  int64
+	People []string
 }
 
 // Draft is a post without a sequence number.

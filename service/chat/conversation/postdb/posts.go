@@ -43,6 +43,11 @@ type callDetails struct {
 	Media    string `json:"media"`
 	State    string `json:"state"`
 	Duration int64  `json:"ms,omitempty"`
+
+	Ring   bool     `json:"ring,omitempty"`
+	Room   string   `json:"room,omitempty"`
+	Start  int64    `json:"start,omitempty"`
+	People []string `json:"people,omitempty"`
 }
 
 // The details of a deleted post, and of a purged one.
@@ -63,8 +68,8 @@ func detailsOf(p Post) string {
 	if !p.Edited.IsZero() {
 		d.Edited = p.Edited.UnixMilli()
 	}
-	if p.Call != nil {
-		d.Call = &callDetails{p.Call.Media, p.Call.State, p.Call.Duration.Milliseconds()}
+	if c := p.Call; c != nil {
+		d.Call = &callDetails{c.Media, c.State, c.Duration.Milliseconds(), c.Ring, c.Room, c.Start, c.People}
 	}
 	if p.Removed != nil {
 		d.Removed = &removedDetails{p.Removed.ID, p.Removed.Name}
@@ -75,8 +80,8 @@ func detailsOf(p Post) string {
 // IsQuiet reports whether a post never counts as unread: it is deleted, or a call that was not missed.
 func (p Post) IsQuiet() bool { return p.Deleted || p.Call != nil && !p.Call.missed() }
 
-// missed reports whether the callee did not get to answer.
-func (c Call) missed() bool { return c.State == CallMissed || c.State == CallCancelled }
+// missed reports whether the callee did not get to answer. Of a group chat's members, any may have missed its call.
+func (c Call) missed() bool { return c.State == CallMissed || c.State == CallCancelled || c.Start != 0 }
 
 func quietOf(p Post) int {
 	if p.IsQuiet() {
@@ -115,9 +120,9 @@ func (p *Post) setDetails(text string) error {
 	if d.Removed != nil {
 		p.Removed = &person.Person{ID: d.Removed.ID, Name: d.Removed.Name}
 	}
-	if d.Call != nil {
+	if c := d.Call; c != nil {
 		p.Kind = KindCall
-		p.Call = &Call{d.Call.Media, d.Call.State, time.Duration(d.Call.Duration) * time.Millisecond}
+		p.Call = &Call{c.Media, c.State, time.Duration(c.Duration) * time.Millisecond, c.Ring, c.Room, c.Start, c.People}
 	}
 	return nil
 }

@@ -60,6 +60,17 @@ export interface Account {
   readonly locked?: true;
   /** In `accounts`: the sign-up link that it came through, if that is known. */
   readonly invite?: AccountInvite;
+  /** In `accounts`: when, by whom and why it was disabled, if that is known. */
+  readonly ban?: AccountBan;
+}
+
+/** When, by whom and why an account was disabled. */
+export interface AccountBan {
+  /** Unix time in milliseconds. */
+  readonly createdAt: number;
+  /** Absent for an API key, the command line, and a user who is no longer known. */
+  readonly by?: User;
+  readonly reason?: string;
 }
 
 export interface AccountChangedEvent {
@@ -326,14 +337,28 @@ export interface Call {
   readonly toBot?: true;
   /** Started with `create_call`. Each party gets it as a call from the other. */
   readonly backend?: true;
+  /**
+   * With `ended`: the two have agreed to add somebody, and stay in `room`, which is now a group
+   * call.
+   */
+  readonly grown?: true;
 }
 
-/** A finished call in a conversation. */
+/** A call in a conversation. It has finished, unless it is a group chat's. */
 export interface CallRecord {
   readonly media: "audio" | "video";
   readonly state: "missed" | "declined" | "cancelled" | "ended";
   /** The call's duration in milliseconds. */
   readonly duration?: number;
+  /** It was a ring, and `ended` means that it was accepted. */
+  readonly ring?: true;
+  /** The room that a ring has invited to. Absent for a group call. */
+  readonly room?: string;
+  /**
+   * In a group chat, the IDs of those who have taken part so far. `state` is `ended`, and
+   * `group_calls` says whether it still runs.
+   */
+  readonly people?: readonly string[];
 }
 
 /** A response or notification about one call. */
@@ -531,6 +556,8 @@ export interface ConnectResult {
   readonly webSocketVoice?: "auto" | "first";
   /** The user's active calls. */
   readonly calls: readonly Call[];
+  /** The rings from and to the user that have not stopped. */
+  readonly rings?: readonly Ring[];
   /** The server takes phone calls; see `dial_in`. */
   readonly phone?: true;
   /** The server has a speech-to-text service, for captions and transcripts. */
@@ -788,6 +815,8 @@ export interface ErrorData {
   readonly newcomer?: true;
   /** The callee's status is do not disturb. */
   readonly doNotDisturb?: true;
+  /** The user who was to be rung cannot join the room. */
+  readonly noAccess?: true;
   /**
    * Another session of the user is in voice instead: the room that it has entered, which may be a
    * call's.
@@ -839,6 +868,25 @@ export interface Grants {
   readonly admin: boolean;
   /** Change the display name; false if the token sets it. */
   readonly rename: boolean;
+}
+
+/** The call of a group chat. */
+export interface GroupCall {
+  readonly conversation: string;
+  /** The room to `join`. */
+  readonly room: string;
+  /** The participants, in join order. Empty once the call is over. */
+  readonly people: readonly User[];
+}
+
+/** The present state of a group chat's call. */
+export interface GroupCallEvent {
+  readonly call: GroupCall;
+}
+
+/** The calls that are running in the user's group chats. */
+export interface GroupCallList {
+  readonly calls: readonly GroupCall[];
 }
 
 /** A user in a group. */
@@ -1102,6 +1150,8 @@ export interface LatestPost {
   readonly text: string;
   readonly files?: readonly PostFile[];
   readonly call?: CallRecord;
+  /** As in the message. */
+  readonly mentionNames?: readonly MentionName[];
 }
 
 export interface LayersEvent {
@@ -1965,6 +2015,36 @@ export interface RevokeResult {
   readonly unsaved?: true;
 }
 
+/** One user's invitation to another to join a room now. */
+export interface Ring {
+  readonly id: string;
+  readonly from: User;
+  readonly to: User;
+  /** The room that `from` is in. `to` accepts the ring by joining it. */
+  readonly room: string;
+  /** The display name of a persistent room or a group chat. */
+  readonly title?: string;
+  /** The group chat whose call this is. */
+  readonly conversation?: string;
+  /** The first 5 participants when it began to ring, and how many there were. */
+  readonly people: readonly User[];
+  readonly participants: number;
+  /**
+   * Set in a proposal: `from` and `to` are in a call, and `from` wants to add this user. See
+   * `approve_ring`.
+   */
+  readonly adds?: User;
+  /** Starts as `ringing`, and ends in one of the other states. */
+  readonly state: "ringing" | "accepted" | "declined" | "cancelled" | "missed";
+  /** When it stops ringing, in Unix milliseconds. */
+  readonly expiresAt: number;
+}
+
+/** A response or notification about one ring. */
+export interface RingResult {
+  readonly ring: Ring;
+}
+
 /** Who can read or hear a persistent room, and the ways into it. */
 export interface RoomAccess {
   /**
@@ -2347,6 +2427,10 @@ export interface ServerBan {
   readonly expires?: number;
   /** A higher rank has imposed it, so the caller cannot lift it. */
   readonly locked?: true;
+  /** The name that was given to `ban_user`. */
+  readonly name?: string;
+  /** Who has imposed it. Absent for an API key, and a user who is no longer known. */
+  readonly by?: User;
 }
 
 export interface ServerChangedEvent {
@@ -3401,6 +3485,41 @@ export interface Methods {
     };
     readonly result: CallResult;
   };
+  /**
+   * Rings all of a user's devices, and invites them to the caller's room. In a call between two
+   * users, it asks the other party first, and the result is that proposal.
+   */
+  readonly ring: {
+    readonly params: {
+      /** The ID of the user to ring. */
+      readonly to: string;
+    };
+    readonly result: RingResult;
+  };
+  /** Declines a ring on all of the recipient's devices, or cancels it for its sender. */
+  readonly stop_ring: {
+    readonly params: {
+      /** The ring's id. */
+      readonly ring: string;
+    };
+    readonly result: RingResult;
+  };
+  /**
+   * Agrees to a proposal. The call becomes a group call in the same room, and either party can then
+   * `ring` others into it.
+   */
+  readonly approve_ring: {
+    readonly params: {
+      /** The ring's id. */
+      readonly ring: string;
+    };
+    readonly result: RingResult;
+  };
+  /** Returns the calls that are running in the caller's group chats. */
+  readonly group_calls: {
+    readonly params: object;
+    readonly result: GroupCallList;
+  };
   /** Starts a voice whisper to the given users. It ends the session's previous one. */
   readonly aside: {
     readonly params: {
@@ -3522,7 +3641,10 @@ export interface Methods {
        * requested.
        */
       readonly users?: readonly string[] | null;
-      /** A name or login prefix, instead of `users`. */
+      /**
+       * Instead of `users`: a name or login prefix, or any part in Chinese, Japanese or Korean
+       * characters.
+       */
       readonly search?: string | null;
     };
     readonly result: PeopleResult;
@@ -3629,7 +3751,7 @@ export interface Methods {
   /** Returns a page of the server's accounts. Requires the moderator or owner role. */
   readonly accounts: {
     readonly params: {
-      /** A name or login prefix. */
+      /** A name or login prefix, or any part in Chinese, Japanese or Korean characters. */
       readonly search?: string | null;
       readonly state?: "active" | "waiting" | "disabled" | null;
       /** Only those that signed up with the link of this ID. */
@@ -3659,6 +3781,11 @@ export interface Methods {
        * used within the last hour. It lasts for 30 days, or until the account is enabled.
        */
       readonly address?: boolean | null;
+      /**
+       * With `disabled`: why, in up to 200 characters. `accounts` has it, and the user does not see
+       * it.
+       */
+      readonly reason?: string | null;
       /** Replace the name by the login, and remove the bio and the avatar. */
       readonly resetProfile?: boolean | null;
     };
@@ -3676,6 +3803,8 @@ export interface Methods {
       readonly address?: boolean | null;
       /** As in `change_person`. */
       readonly resetProfile?: boolean | null;
+      /** As in `change_person`. */
+      readonly reason?: string | null;
     };
     readonly result: object;
   };
@@ -3747,6 +3876,8 @@ export interface Methods {
     readonly params: {
       /** The `sub` of the user's access tokens. */
       readonly user: string;
+      /** The user's name for `banned_users`, since the server may forget a guest's. */
+      readonly name?: string | null;
       /** Up to 200 characters. The user does not see it. */
       readonly reason?: string | null;
       /** The duration in milliseconds. The ban never expires if omitted. */
@@ -5146,6 +5277,13 @@ export interface Notices {
   readonly whisper: Whisper;
   /** A call's state changed. Sent to all devices of both parties. */
   readonly call: CallResult;
+  /** A ring's state changed. Sent to all devices of both users. */
+  readonly ring: RingResult;
+  /**
+   * A group chat's call has begun, changed its participants or ended. Sent to the members' clients
+   * that connect with `conversations`.
+   */
+  readonly group_call: GroupCallEvent;
   /** You are invited to a voice whisper, or one that you are in has changed. */
   readonly aside: AsideEvent;
   /** A participant started or stopped a voice whisper. Only sent in rooms with `asides: shown`. */
