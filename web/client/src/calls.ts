@@ -33,9 +33,19 @@ export class Calls {
     return this.#open;
   }
 
-  /** Whether `room` belongs to a call that is known to be over. */
+  /** Whether `room` is known to have ended with its call. */
   hasFinished(room: string): boolean {
-    return [...this.#known.values()].some((call) => call.room === room && progress[call.state] === FINISHED);
+    const call = this.#ofRoom(room);
+    return call !== undefined && progress[call.state] === FINISHED && !call.grown;
+  }
+
+  /** Whether `room` is known to go on as a group call. */
+  hasGrown(room: string): boolean {
+    return this.#ofRoom(room)?.grown === true;
+  }
+
+  #ofRoom(room: string): Call | undefined {
+    return [...this.#known.values()].find((call) => call.room === room);
   }
 
   /**

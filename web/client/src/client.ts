@@ -14,6 +14,7 @@ import { HubbubError } from "./core/errors.js";
 import type { Files } from "./messaging/files.js";
 import { filesOf } from "./messaging/session-files.js";
 import { ServerEmoji } from "./emoji.js";
+import { GroupCalls } from "./group-calls.js";
 import { Groups } from "./groups.js";
 import { Http } from "./connection/http.js";
 import { LastingRooms } from "./lasting-rooms.js";
@@ -42,6 +43,7 @@ import { Members } from "./members.js";
 import { OwnState } from "./own-state.js";
 import { Moderator } from "./moderator.js";
 import { Reports } from "./reports.js";
+import { Rings } from "./rings.js";
 import { RoomList } from "./room-list.js";
 import { CurrentRoom } from "./current-room.js";
 import type { Room } from "./room.js";
@@ -91,6 +93,10 @@ export class Client extends Emitter<ClientEvents> {
   readonly broadcasts: Broadcasts;
   /** Dial-in, and calls to phones. */
   readonly phone: Phone;
+  /** Invitations to join a room now. */
+  readonly rings: Rings;
+  /** The calls of the user's group chats. */
+  readonly groupCalls: GroupCalls;
   readonly #session: Session;
   readonly #whispers: Whispers;
   readonly #calls: Calls;
@@ -109,6 +115,7 @@ export class Client extends Emitter<ClientEvents> {
       state: (state, detail) => this.#stateChanged(state, detail),
       welcomed: (welcome) => {
         this.#calls.restore(welcome.calls, welcome.resumed);
+        this.rings.restore(welcome.rings);
         this.asides.connectionChanged();
         this.ownState.restore(welcome.userState);
         this.#permit(
@@ -133,14 +140,17 @@ export class Client extends Emitter<ClientEvents> {
     });
     this.#calls = new Calls(request, (call) => {
       this.emit("call", call);
-      this.#current.leaveFinishedCall();
+      this.#current.followCall();
     });
+    this.rings = new Rings(request);
+    this.groupCalls = new GroupCalls(request, () => this.state === "connected");
     const transports = Transports.of(this.#session);
     this.#current = new CurrentRoom({
       session: this.#session,
       transports,
       options,
       calls: this.#calls,
+      rings: this.rings,
       connect: () => this.connect(),
       entered: (room) => this.#entered(room),
     });
@@ -462,6 +472,7 @@ export class Client extends Emitter<ClientEvents> {
 
   #loadLists(): void {
     this.roomList.connected();
+    this.groupCalls.refresh();
     if (this.home) this.#conversationSync?.run();
   }
 
@@ -479,7 +490,8 @@ export class Client extends Emitter<ClientEvents> {
     }
     if (method === "person") return this.emit("person", params.person);
     const parts = [this.ownState, this.groups, this.phone, this.reports, this.notifications, this.sounds];
-    if ([...parts, this.emoji, this.members, this.accounts].some((part) => part.receive(...notification))) return;
+    const moreParts = [this.emoji, this.members, this.accounts, this.rings, this.groupCalls];
+    if ([...parts, ...moreParts].some((part) => part.receive(...notification))) return;
     if (method === "post" && this.room) forwardAsChat(params.post, this.conversations, this.room, link);
     if (!this.conversations.notification(...notification)) this.room?.notification(link, ...notification);
   }
@@ -510,6 +522,8 @@ export class Client extends Emitter<ClientEvents> {
     this.#stopListening?.();
     this.#stopListening = undefined;
     this.#whispers.forget();
+    this.groupCalls.close();
+    this.rings.restore();
     this.room?.close(reason, why);
   }
 }

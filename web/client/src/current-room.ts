@@ -7,15 +7,17 @@ import { abortable, onAbort } from "./core/abort.js";
 import { HubbubError } from "./core/errors.js";
 import type { ClientOptions } from "./core/options.js";
 import { resolveJoin } from "./encryption/join-link.js";
-import { CALL_PREFIX, wantsEncryption } from "./encryption/room-encryption.js";
+import { CALL_PREFIX, GROUP_CHAT_PREFIX, wantsEncryption } from "./encryption/room-encryption.js";
 import { acquirePreferred, trackOf } from "./media/microphone.js";
 import type { JoinOptions } from "./media/room-options.js";
 import { Spare } from "./media/spare.js";
+import type { Rings } from "./rings.js";
 import { Room, type RoomParts } from "./room.js";
 
 export interface CurrentRoomParts extends RoomParts {
   readonly options: ClientOptions;
   readonly calls: Calls;
+  readonly rings: Pick<Rings, "invitesTo">;
   readonly connect: () => Promise<unknown>;
   /** Called for each joined room, before `join` resolves. */
   readonly entered: (room: Room) => void;
@@ -92,13 +94,23 @@ export class CurrentRoom {
     this.#absence?.check();
   }
 
-  leaveFinishedCall(): void {
-    if (this.room && this.#parts.calls.hasFinished(this.room.name)) void this.room.leave();
+  /** Leaves a call that is over, or continues one that has grown. */
+  followCall(): void {
+    const { room } = this;
+    const { calls } = this.#parts;
+    if (room && calls.hasFinished(room.name)) void room.leave();
+    else if (room && calls.hasGrown(room.name)) room.grow();
+  }
+
+  #isGroupCall(name: string): boolean {
+    const { calls, rings } = this.#parts;
+    const wasRungInto = name.startsWith(CALL_PREFIX) && rings.invitesTo(name);
+    return name.startsWith(GROUP_CHAT_PREFIX) || wasRungInto || calls.hasGrown(name);
   }
 
   /** A call's room is joined in response to the server. The user asked for it when they placed or answered the call. */
-  #requestedAt(name: string, { takeOver }: JoinOptions): number {
-    const isOwnCall = name.startsWith(CALL_PREFIX) && !takeOver;
+  #requestedAt(name: string, { takeOver, groupCall }: JoinOptions): number {
+    const isOwnCall = name.startsWith(CALL_PREFIX) && !takeOver && !groupCall && !this.#isGroupCall(name);
     return (isOwnCall ? this.#parts.calls.takenAt : undefined) ?? Date.now();
   }
 
@@ -106,7 +118,11 @@ export class CurrentRoom {
     signal.throwIfAborted();
     const { calls } = this.#parts;
     const { room: name, key } = resolveJoin(nameOrLink, given.key);
-    const options = key === undefined ? given : { ...given, key };
+    const options = {
+      ...given,
+      ...(key !== undefined && { key }),
+      ...(this.#isGroupCall(name) && { groupCall: true }),
+    };
     const encrypted = wantsEncryption(name, options); // rejects bad options before anything is left
     if (this.room?.name === name && (options.key === undefined || options.key === this.room.key)) return this.room;
     calls.checkJoin(name, { takeOver: options.takeOver === true, exclusive: this.#parts.options.exclusive === true });
@@ -152,7 +168,7 @@ export class CurrentRoom {
     this.#guard(room, options);
     this.#parts.entered(room);
     // The call has ended during the join. The caller needs time to listen for `left`.
-    if (calls.hasFinished(name)) setTimeout(() => this.leaveFinishedCall());
+    if (calls.hasFinished(name) || calls.hasGrown(name)) setTimeout(() => this.followCall());
     return room;
   }
 

@@ -163,6 +163,7 @@ export class Room extends RoomHosting {
           keys: this.#membership.info.keys,
         }),
         changed: (status) => this.#encryptionChanged(status),
+        grown: () => emit("groupCall"),
         keyChanges: {
           room: () => {
             const { selfId, info } = this.#membership;
@@ -285,6 +286,16 @@ export class Room extends RoomHosting {
   /** In a call, what to pass as `JoinOptions.encryptionMemory` after a reload. */
   get encryptionMemory(): EncryptionMemory | undefined {
     return this.#encryption?.memory;
+  }
+
+  /** Whether this is the call of a group chat, or a call to which its parties have agreed to add others. */
+  get isGroupCall(): boolean {
+    return this.#encryption?.isGroupCall === true;
+  }
+
+  /** @internal The server has reported that this call is a group call now. */
+  grow(): void {
+    this.#encryption?.grow();
   }
 
   /** @internal What `encryption` lets connections send. */

@@ -1,8 +1,8 @@
-import { toHubbubError } from "../core/errors.js";
 import { deriveCaptionKeys, type CaptionKeys } from "./call-captions.js";
 import { encodeFlags, HASH_LENGTH, readSignal } from "./call-signal.js";
 import { compare, concat, decode, encode, fromBigEndian, utf8, type Bytes } from "./crypto/bytes.js";
 import type { KeySink } from "./frames/messages.js";
+import { KeyPackagePublisher } from "./key-package-publisher.js";
 import type { AgreementHandlers, KeyAgreement } from "./key-agreement.js";
 import {
   agree,
@@ -20,8 +20,6 @@ const REVEAL_LENGTH = 2 * HASH_LENGTH + PUBLIC_KEY_LENGTH;
 /** Each key pair gives a man in the middle one chance in a million of matching codes. */
 const MAX_ATTEMPTS = 20;
 const CODE_DIGITS = 6;
-/** Milliseconds before a key package that the server did not take is sent again. */
-const PUBLISH_RETRY = 1_000;
 
 /** One key pair, which is revealed to at most one of the peer's. */
 interface Attempt {
@@ -29,6 +27,13 @@ interface Attempt {
   readonly hash: Bytes;
   peerHash?: Bytes;
   code?: string;
+}
+
+/** The frame key that the two sides of a call have agreed on. */
+export interface PairKey {
+  readonly secret: Bytes;
+  /** Our position in the key ID. */
+  readonly index: number;
 }
 
 /**
@@ -40,17 +45,16 @@ export class CallAgreement implements KeyAgreement {
   readonly #frames: KeySink | undefined;
   readonly #handlers: AgreementHandlers;
   readonly #reconciler: Reconciler;
+  readonly #publisher: KeyPackagePublisher;
   /** Made on demand, because a browser that cannot encrypt may lack WebCrypto. */
   #attempt: Promise<Attempt> | undefined;
   #attempts = 1;
   /** The key package to show in place of the exchange. */
   #replacement: string | undefined;
   #ready = false;
-  #hasKeys = false;
+  #key: PairKey | undefined;
   #captionKeys: CaptionKeys | undefined;
   #joined = false;
-  #updating = false;
-  #timer: ReturnType<typeof setTimeout> | undefined;
   #closed = false;
 
   constructor(room: string, frames: KeySink | undefined, handlers: AgreementHandlers) {
@@ -61,6 +65,16 @@ export class CallAgreement implements KeyAgreement {
       () => this.#reconcile(),
       () => this.#stop("failed"),
     );
+    this.#publisher = new KeyPackagePublisher(
+      handlers,
+      () => this.#keyPackage(),
+      () => this.roomChanged(),
+    );
+  }
+
+  /** Undefined unless keys are agreed. */
+  get key(): PairKey | undefined {
+    return this.#key;
   }
 
   /** Undefined unless keys are agreed. */
@@ -90,7 +104,7 @@ export class CallAgreement implements KeyAgreement {
   close(): void {
     this.#closed = true;
     this.#reconciler.close();
-    clearTimeout(this.#timer);
+    this.#publisher.close();
   }
 
   async #keyPackage(): Promise<string> {
@@ -105,8 +119,7 @@ export class CallAgreement implements KeyAgreement {
     const { kind } = readSignal(peer?.keyPackage);
     if (this.#replacement !== undefined || (peer && (kind === "none" || kind === "flags"))) await this.#suspend();
     else if (peer?.keyPackage && this.#ready) await this.#exchange(decode(peer.keyPackage));
-    const keyPackage = await this.#keyPackage();
-    if ((participants.find(({ id }) => id === selfId)?.keyPackage ?? "") !== keyPackage) void this.#publish(keyPackage);
+    await this.#publisher.sync();
   }
 
   /** Discards the keys while one side does not take part in the exchange. */
@@ -121,7 +134,7 @@ export class CallAgreement implements KeyAgreement {
     const peerHash = theirs.slice(0, HASH_LENGTH);
     let attempt = await (this.#attempt ??= newAttempt());
     // Keys that were discarded are never derived again, since their replay windows are gone.
-    const isSpent = attempt.code !== undefined && !this.#hasKeys;
+    const isSpent = attempt.code !== undefined && !this.#key;
     if (isSpent || (attempt.peerHash && compare(attempt.peerHash, peerHash) !== 0)) {
       const next = this.#renew();
       if (!next) return this.#stop("failed");
@@ -138,8 +151,9 @@ export class CallAgreement implements KeyAgreement {
     if (compare(await sha256(publicKey), peerHash) !== 0) return this.#stop("failed");
     const { secret, index, code } = await deriveCallKeys(this.#room, attempt.pair, publicKey);
     this.#captionKeys = await deriveCaptionKeys(secret, index);
+    if (this.#closed) return; // a group call's agreement may have the frames now
     attempt.code = code;
-    this.#hasKeys = true;
+    this.#key = { secret, index };
     this.#frames?.setKeys({ epochs: [{ number: 0, secret }], sending: { epoch: 0, index } });
     this.#handlers.status({ state: "on", code, withoutKey: [] });
   }
@@ -150,24 +164,11 @@ export class CallAgreement implements KeyAgreement {
   }
 
   #stop(state: "pending" | "failed"): void {
-    this.#hasKeys = false;
+    if (this.#closed) return;
+    this.#key = undefined;
     this.#captionKeys = undefined;
     this.#frames?.setKeys({ epochs: [] });
     this.#handlers.status({ state, withoutKey: [] });
-  }
-
-  async #publish(keyPackage: string): Promise<void> {
-    if (this.#updating || this.#closed) return;
-    this.#updating = true;
-    // 400 and 409 come from a server without end-to-end encryption.
-    const retry = await this.#handlers.request("update", { keyPackage }, { repeat: false }).then(
-      () => false,
-      (cause: unknown) => ![400, 409].includes(toHubbubError(cause).code),
-    );
-    this.#updating = false;
-    clearTimeout(this.#timer);
-    if (keyPackage !== (await this.#keyPackage())) this.roomChanged();
-    else if (retry && !this.#closed) this.#timer = setTimeout(() => this.roomChanged(), PUBLISH_RETRY);
   }
 }
 

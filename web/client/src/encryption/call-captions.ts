@@ -16,16 +16,17 @@ export interface CaptionKeys {
   readonly peer: CryptoKey;
 }
 
-/** `secret` and `index` are those of the call's frames. */
-export async function deriveCaptionKeys(secret: Bytes, index: number): Promise<CaptionKeys> {
+/** `secret` and the indexes are those of the call's frames. */
+export async function deriveCaptionKeys(secret: Bytes, index: number, peerIndex = 1 - index): Promise<CaptionKeys> {
   const keyOf = async (side: number) =>
     importAesKey(await kdf(secret, EMPTY, "call caption", KEY_LENGTH, Uint8Array.of(side)));
-  return { own: await keyOf(index), peer: await keyOf(1 - index) };
+  return { own: await keyOf(index), peer: await keyOf(peerIndex) };
 }
 
 export interface CallCaptionsParts {
   sending: () => Sending;
-  keys: () => CaptionKeys | undefined;
+  /** `speaker` is the ID of the participant whose key is `peer`. */
+  keys: (speaker: string) => CaptionKeys | undefined | Promise<CaptionKeys | undefined>;
   room: () => RoomView;
 }
 
@@ -40,17 +41,19 @@ export class CallCaptions {
 
   /** Rejects while the call sends nothing. */
   async seal(text: string): Promise<string> {
-    const [sending, keys] = [this.#parts.sending(), this.#parts.keys()];
+    const sending = this.#parts.sending();
     if (sending === "plaintext") return text;
+    const keys = await this.#parts.keys(this.#parts.room().selfId);
     if (sending === "nothing" || !keys) throw new HubbubError(409, "conflict", "the call has no encryption keys");
     return PREFIX + encode(await sealWithNonce(keys.own, EMPTY, utf8(text)));
   }
 
   /** Returns undefined if the caption is forged, repeated, or protected otherwise than the call. */
   async open(caption: Caption): Promise<Caption | undefined> {
-    const [sending, keys] = [this.#parts.sending(), this.#parts.keys()];
+    const sending = this.#parts.sending();
     const isSealed = caption.text.startsWith(PREFIX);
     if (sending === "plaintext") return isSealed ? undefined : caption;
+    const keys = await this.#parts.keys(caption.participant);
     if (sending === "nothing" || !keys || !isSealed) return undefined;
     const { selfId, participants } = this.#parts.room();
     const isOwn = caption.participant === selfId;

@@ -18,6 +18,11 @@ export class Gate {
     return this.#sending !== "nothing";
   }
 
+  /** Whether others may send ciphertext that this side cannot decrypt. */
+  get isUndecipherable(): boolean {
+    return !this.isOpen && !this.#frames;
+  }
+
   /** Returns the cipher for a new connection. */
   newCipher(): ConnectionCipher | undefined {
     return this.#sending === "plaintext" ? undefined : this.#frames?.connection();

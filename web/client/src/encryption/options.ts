@@ -14,6 +14,8 @@ export interface EncryptionOptions {
    * With `off`, it is not encrypted.
    */
   encryption?: "required" | "ask" | "off";
+  /** The room is a group call. The SDK knows that by itself, except after a reload in a call that has grown. */
+  groupCall?: boolean;
   /** Starts a call with `Room.setRefuseUnencrypted(true)`. */
   refuseUnencrypted?: boolean;
   /** The `Room.encryptionMemory` of the same call before a reload. It adds to what the SDK finds in `localStorage`. */
@@ -55,10 +57,11 @@ export interface EncryptionStatus {
    * - `failed`: no media is sent, and no unencrypted media is played. It ends by itself when its `cause` does
    */
   readonly state: "off" | "pending" | "on" | "failed";
-  /** Set while the state is `failed`, and in a call while it is `off`. */
+  /** Set while the state is `failed`, in a call while it is `off`, and with `fallback`. */
   readonly cause?: EncryptionCause;
   /**
-   * Why a `failed` call does not continue unencrypted:
+   * Why a call does not continue unencrypted. It is then `failed`, except for a group call that stays `on` without those
+   * in `withoutKey`.
    * - `ask`: it needs the user's consent. Ask, then call `Room.allowUnencrypted`
    * - `peer_deciding`: the other side has not agreed yet
    * - `refused`, `peer_refused`: we or they accept only encrypted calls
@@ -66,7 +69,7 @@ export interface EncryptionStatus {
   readonly fallback?: "ask" | "peer_deciding" | "refused" | "peer_refused";
   /**
    * The verification code, to compare with the others. A call has 6 digits, which change when one side reloads. A room
-   * has 30, which change with its members and their names.
+   * or group call has 30, which change with its members and their names.
    */
   readonly code?: string;
   /** The IDs of participants who have no valid key. In an encrypted room they hear nothing and are not heard. */

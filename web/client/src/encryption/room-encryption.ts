@@ -1,6 +1,6 @@
 import type { Credentials } from "../core/credentials.js";
 import { HubbubError } from "../core/errors.js";
-import type { JoinResult } from "../core/protocol.js";
+import type { JoinResult, Participant } from "../core/protocol.js";
 import { Gate } from "./gate.js";
 import type { EncryptionMemory, EncryptionOptions, EncryptionStatus } from "./options.js";
 import { CallAgreement } from "./call-agreement.js";
@@ -11,8 +11,11 @@ import { EncryptedChat } from "./encrypted-chat.js";
 import { createWorker } from "./frames/create-worker.js";
 import { FrameWorker, type FrameContext } from "./frames/frame-worker.js";
 import { GroupAgreement } from "./group-agreement.js";
+import { GroupCallAgreement } from "./group-call-agreement.js";
+import { decideForGroup, rememberForGroup, type GroupFacts } from "./group-sending.js";
 import type { AgreementHandlers, KeyAgreement } from "./key-agreement.js";
 import { KeyChanger, type KeyChangeHandlers } from "./key-change.js";
+import type { InheritedKey } from "./key-handover.js";
 import { Keyring } from "./keyring.js";
 import { OwnName } from "./own-name.js";
 import { canEncrypt, isRoomKey } from "./room-key.js";
@@ -20,6 +23,8 @@ import { decide, remember, sendingOf, type Facts, type Policy } from "./sending.
 import { WhisperKeys } from "./whisper-keys.js";
 
 export const CALL_PREFIX = "call:";
+/** Followed by the ID of the group chat whose call the room is. */
+export const GROUP_CHAT_PREFIX = "call:chat:";
 
 export const NOT_ENCRYPTED: EncryptionStatus = { state: "off", withoutKey: [] };
 
@@ -29,6 +34,8 @@ export interface EncryptionHandlers extends Pick<AgreementHandlers, "room" | "re
   keyChanges?: Omit<KeyChangeHandlers, "request">;
   /** `status` and `gate` have changed. */
   changed: (status: EncryptionStatus) => void;
+  /** The call has become a group call. */
+  grown?: () => void;
 }
 
 /** Validates the encryption options of a join, and returns whether it needs a `RoomEncryption`. */
@@ -54,7 +61,6 @@ export class RoomEncryption {
   readonly keys: KeyChanger | undefined;
   readonly chat: EncryptedChat | undefined;
   readonly whispers: WhisperKeys | undefined;
-  readonly group: GroupAgreement | undefined;
   /** Undefined in a room, whose captions `chat` encrypts. */
   readonly callCaptions: CallCaptions | undefined;
   readonly #name: string;
@@ -63,16 +69,14 @@ export class RoomEncryption {
   /** Undefined in a call that this side does not encrypt. */
   readonly #worker: FrameWorker | undefined;
   readonly #frames: FrameContext | undefined;
-  readonly #agreement: KeyAgreement;
-  /** The same as `#agreement` in a call. */
-  readonly #call: CallAgreement | undefined;
+  #agreement: KeyAgreement;
   /** What the key agreement reported last. */
   #agreed: EncryptionStatus = { state: "pending", withoutKey: [] };
   #peer: { readonly id: string; readonly signal: PeerSignal } | undefined;
   #memory = NO_MEMORY;
   #refusesUnencrypted: boolean;
   #joined = false;
-  #status: EncryptionStatus;
+  #status: EncryptionStatus = { state: "pending", withoutKey: [] };
   #closed = false;
 
   /** `keyring` is that of `options.key`, if there is one. */
@@ -81,15 +85,13 @@ export class RoomEncryption {
     this.#handlers = handlers;
     this.#policy = keyring ? "required" : (options.encryption ?? "automatic");
     this.#refusesUnencrypted = options.refuseUnencrypted === true;
-    const common = { ...handlers, status: (status: EncryptionStatus) => this.#agreementChanged(status) };
+    const common = this.#agreementHandlers;
     const startWorker = () => new FrameWorker(options.encryptionWorker ?? createWorker, () => this.#update());
     if (keyring) {
       this.#worker = startWorker();
       this.#frames = this.#worker.createContext();
-      const group =
-        (this.#agreement =
-        this.group =
-          new GroupAgreement(keyring, this.#frames, common, new OwnName(handlers.credentials)));
+      const group = new GroupAgreement(keyring, this.#frames, common, new OwnName(handlers.credentials));
+      this.#agreement = group;
       this.keys = new KeyChanger(name, options.key!, group, { request: handlers.request, ...handlers.keyChanges! });
       this.chat = new EncryptedChat(group, this.keys);
       this.whispers = new WhisperKeys(group, this.#worker);
@@ -97,10 +99,10 @@ export class RoomEncryption {
       this.#memory = recallCall(name, options.encryptionMemory);
       this.#worker = canEncrypt() && this.#policy !== "off" ? startWorker() : undefined;
       this.#frames = this.#worker?.createContext();
-      const call = (this.#agreement = this.#call = new CallAgreement(name, this.#frames, common));
+      this.#agreement = options.groupCall ? this.#newGroupCall() : new CallAgreement(name, this.#frames, common);
       this.callCaptions = new CallCaptions({
         sending: () => sendingOf(this.#status),
-        keys: () => call.captionKeys,
+        keys: (speaker) => this.#groupCall?.captionKeys(speaker) ?? this.#call?.captionKeys,
         room: handlers.room,
       });
     }
@@ -116,6 +118,15 @@ export class RoomEncryption {
     return this.keys?.key;
   }
 
+  /** The members and their names, in an encrypted room or group call. */
+  get group(): GroupAgreement | undefined {
+    return this.#agreement instanceof GroupAgreement ? this.#agreement : this.#groupCall?.group;
+  }
+
+  get isGroupCall(): boolean {
+    return this.#groupCall !== undefined;
+  }
+
   get status(): EncryptionStatus {
     return this.#status;
   }
@@ -126,7 +137,7 @@ export class RoomEncryption {
 
   /** Undefined in a room. */
   get memory(): EncryptionMemory | undefined {
-    return this.#call && this.#memory;
+    return this.callCaptions && this.#memory;
   }
 
   joinParams(user: string): ReturnType<KeyAgreement["joinParams"]> {
@@ -143,15 +154,27 @@ export class RoomEncryption {
 
   roomChanged(): void {
     this.#joined = true;
+    if (this.#call && this.#showsGroupCall) return this.grow();
     if (this.#call) {
-      const { selfId, participants } = this.#handlers.room();
-      const peer = participants.find(({ id }) => id !== selfId);
+      const [peer] = this.#others;
       // A peer who is missing, as during a failover, changes nothing.
       if (peer) this.#peer = { id: peer.id, signal: readSignal(peer.keyPackage) };
     }
     this.#update();
     this.keys?.roomChanged();
     this.#agreement.roomChanged();
+  }
+
+  /** Continues a call between two users as a group call. */
+  grow(): void {
+    const key = this.#call?.key;
+    if (!this.#call || this.#closed) return;
+    this.#call.close();
+    const groupCall = this.#newGroupCall(key && this.#peer && { ...key, peer: this.#peer.id });
+    this.#agreement = groupCall;
+    this.#agreed = groupCall.status;
+    this.roomChanged();
+    this.#handlers.grown?.();
   }
 
   /** Records the user's consent, if it is being asked for. */
@@ -173,6 +196,42 @@ export class RoomEncryption {
     this.#worker?.close();
   }
 
+  get #call(): CallAgreement | undefined {
+    return this.#agreement instanceof CallAgreement ? this.#agreement : undefined;
+  }
+
+  get #groupCall(): GroupCallAgreement | undefined {
+    return this.#agreement instanceof GroupCallAgreement ? this.#agreement : undefined;
+  }
+
+  get #agreementHandlers(): AgreementHandlers {
+    return { ...this.#handlers, status: (status) => this.#agreementChanged(status) };
+  }
+
+  get #others(): readonly Participant[] {
+    if (!this.#joined) return [];
+    const { selfId, participants } = this.#handlers.room();
+    return participants.filter(({ id }) => id !== selfId);
+  }
+
+  /** The room can show it before the call's notification arrives, and a reloaded page gets none. */
+  get #showsGroupCall(): boolean {
+    const others = this.#others;
+    const users = new Set(others.map(({ user }) => user));
+    return users.size > 1 || others.some(({ keyPackage }) => readSignal(keyPackage).kind === "member");
+  }
+
+  #newGroupCall(inherited?: InheritedKey): GroupCallAgreement {
+    const ownName = new OwnName(this.#handlers.credentials);
+    const handlers = this.#agreementHandlers;
+    return new GroupCallAgreement({ room: this.#name, frames: this.#frames, handlers, ownName, inherited });
+  }
+
+  get #groupFacts(): GroupFacts {
+    const others = this.#others.map(({ keyPackage }) => readSignal(keyPackage));
+    return { ...this.#facts, others, isPlain: this.#status.state === "off" };
+  }
+
   get #facts(): Facts {
     return {
       policy: this.#refusesUnencrypted ? "required" : this.#policy,
@@ -192,6 +251,7 @@ export class RoomEncryption {
   #update(): void {
     if (this.#closed) return;
     if (this.#call) this.#setMemory(remember(this.#facts));
+    if (this.#groupCall) this.#setMemory(rememberForGroup(this.#groupFacts));
     const status = this.#decide();
     if (JSON.stringify(status) === JSON.stringify(this.#status)) return;
     this.#status = status;
@@ -199,12 +259,21 @@ export class RoomEncryption {
   }
 
   #decide(): EncryptionStatus {
+    if (this.#groupCall) return this.#decideForGroup(this.#groupCall);
     const { status, signal } = decide(this.#facts);
     const { code, ...agreed } = this.#agreed;
     const details = { ...agreed, ...(status.state === "on" && code !== undefined && { code }) };
     if (!this.#call) return { ...details, state: status.state, ...(status.cause && { cause: status.cause }) };
     this.#call.show(signal, this.#worker?.state === "ready");
     return { ...details, ...status, withoutKey: this.#peer?.signal.cannot ? [this.#peer.id] : [] };
+  }
+
+  #decideForGroup(groupCall: GroupCallAgreement): EncryptionStatus {
+    const { status, signal } = decideForGroup(this.#groupFacts);
+    groupCall.show(signal);
+    const outsiders = this.#others.filter(({ keyPackage }) => readSignal(keyPackage).cannot);
+    const withoutKey = outsiders.map(({ id }) => id);
+    return { ...(status.state === "on" && this.#agreed), ...status, withoutKey };
   }
 
   #setMemory(memory: EncryptionMemory): void {

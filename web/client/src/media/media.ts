@@ -197,6 +197,8 @@ export class Media {
   /** Applies the gate immediately, and replaces a connection that it rejects. */
   protect(gate: Gate): void {
     this.#outgoing.gate = gate;
+    this.listening.undecipherable = gate.isUndecipherable;
+    this.#playback?.apply();
     void this.#send().catch(() => undefined); // already reported to the caller of setTrack
     if (gate.isOpen) void this.#recovery.replaceIfOutdated();
   }

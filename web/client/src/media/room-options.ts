@@ -140,6 +140,8 @@ export type RoomEvents = {
   locked: (locked: boolean) => void;
   /** `Room.encryption` has changed. */
   encryption: (status: EncryptionStatus) => void;
+  /** The call has become a group call; see `Room.isGroupCall`. */
+  groupCall: () => void;
   /** A host has changed `Room.key`, and so the link. `by` is their user ID. Store the key: the old one is refused. */
   key: (key: string, by: string) => void;
   /** A recording started or stopped. */

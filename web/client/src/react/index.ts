@@ -9,4 +9,5 @@ export { useAudioLevel, useCameraPreview, useMediaDevices, useMicrophonePreview 
 export { useHand, useRole } from "./stage.js";
 export { useSendWhisper, useVoiceWhispers, useWhispers } from "./whispers.js";
 export { useCalls } from "./calls.js";
+export { useGroupCalls, useRings } from "./rings.js";
 export { HubbubRoom, type HubbubRoomProps } from "./element.js";

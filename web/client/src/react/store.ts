@@ -7,7 +7,7 @@ import type { JoinOptions } from "../media/room-options.js";
 import type { ReceivedWhisper } from "../messaging/whispers.js";
 import type { Room } from "../room.js";
 import { chimeOnCapture } from "../voice/capture-chime.js";
-import { placeOf, VoiceController } from "../voice/controller.js";
+import { placeOf, VoiceController, type Stay } from "../voice/controller.js";
 import { startsMuted, type MuteMemory } from "../voice/kept-mute.js";
 import { roomDevices } from "../voice/room-devices.js";
 import type { SeatRequest } from "../voice/seat.js";
@@ -38,6 +38,9 @@ export class Store extends Client {
   readonly voiceWhispers: WhisperControl;
   /** The components with `useCalls`. */
   readonly callHolders = new Holders(() => this.#hangUp());
+  /** The components with `useRings`, and the stay that they have begun. */
+  readonly ringHolders = new Holders(() => void this.rungStay?.seat.leave());
+  rungStay: Stay<Room> | undefined;
   readonly #handles = new Map<string, RoomHandle>();
   #token: ClientOptions["token"];
   /** The client has a room's token instead of the provider's. */
@@ -46,7 +49,11 @@ export class Store extends Client {
   #started = false;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #roomWithVideo: Room | undefined;
-  readonly #hangUp = (): void => void this.voice.call?.hangUp();
+  readonly #hangUp = (): void => {
+    const { call } = this.voice;
+    void call?.hangUp();
+    if (call?.call?.grown) void call.seat?.leave();
+  };
 
   /** `memory` outlasts this client, so that no later room or call opens the microphone. */
   constructor(
@@ -126,7 +133,12 @@ export class Store extends Client {
     const { room } = this;
     if (!room || room === this.#roomWithVideo) return;
     this.#roomWithVideo = room;
-    room.showVideo(placeOf(room.name) === "call" ? 2 : Infinity).catch(() => (this.#roomWithVideo = undefined));
+    const show = () => {
+      const isPair = placeOf(room.name) === "call" && !room.isGroupCall;
+      room.showVideo(isPair ? 2 : Infinity).catch(() => (this.#roomWithVideo = undefined));
+    };
+    show();
+    room.on("groupCall", show);
   }
 
   /** Keeps whispers, and so acknowledges them, until the returned function is called. */

@@ -170,6 +170,7 @@ export class VoiceController<R extends SeatRoom> extends Emitter<{ changed: () =
   /** Ends the user's call, also one that the application has joined through the client. It never rejects. */
   async hangUp(): Promise<void> {
     if (this.#call && this.#call.state !== "over") return this.#call.hangUp();
+    if (this.seat?.isGroupCall) return this.seat.leave();
     const room = this.#client.room;
     const call = this.#client.calls.find((call) => call.room === room?.name);
     if (call) await Promise.allSettled([this.#client.hangup(call.id), room?.leave()]);

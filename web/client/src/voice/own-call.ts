@@ -16,7 +16,7 @@ export type OwnCallState =
   | "unconfirmed"
   /** The user has left their room for the call's seat. */
   | "accepted"
-  /** It has ended or failed, or another tab or device has it. Its seat is closed. */
+  /** It has ended or failed, or another tab or device has it. Its seat is closed, unless the call has `grown`. */
   | "over";
 
 export interface OwnCallParts<R extends SeatRoom> {
@@ -106,7 +106,8 @@ export class OwnCall<R extends SeatRoom> extends Emitter<{ changed: () => void }
     const isTakenElsewhere = call.elsewhere === true && call.state === "accepted" && this.#state !== "accepted";
     // While answering, only the response says which device was first: older servers do not send `elsewhere`.
     const awaitsAcceptance = this.#state === "ringing" || this.#state === "unconfirmed";
-    if (!isOpen(call) || isTakenElsewhere) this.#end();
+    if (call.grown && this.#state === "accepted") this.#become("over");
+    else if (!isOpen(call) || isTakenElsewhere) this.#end();
     else if (call.state === "accepted" && awaitsAcceptance) this.accept(call);
     else this.emit("changed");
   }

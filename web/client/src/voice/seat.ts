@@ -105,6 +105,11 @@ export class Seat<R extends SeatRoom> extends Emitter<{ changed: () => void }> {
     return this.#room;
   }
 
+  /** A group call has no `OwnCall`. Leaving its seat hangs up. */
+  get isGroupCall(): boolean {
+    return this.request.groupCall === true || this.#room?.isGroupCall === true;
+  }
+
   /** The user is unmuted, or will be once the room is joined and the microphone is open. */
   get talks(): boolean {
     return this.#mute.talks;

@@ -27,6 +27,7 @@ export type SeatRoom = Pick<
   | "resumePlayback"
 > & {
   readonly hasLeft?: boolean;
+  readonly isGroupCall?: boolean;
   onmute?: (cause: "application" | "absence" | "host") => void;
 };
 

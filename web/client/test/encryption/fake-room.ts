@@ -36,7 +36,11 @@ export class Side<A extends KeyAgreement = KeyAgreement> implements KeySink {
   }
 
   hears(other: Side): boolean {
-    return this.keys.epochs.some(({ secret }) => secret.join() === other.secret);
+    return this.knows(other.secret);
+  }
+
+  knows(wanted: string | undefined): boolean {
+    return this.keys.epochs.some(({ secret }) => secret.join() === wanted);
   }
 }
 

@@ -7,6 +7,8 @@ export interface Listening {
   speaker: string;
   /** Whether audio is ducked. */
   lowered?: boolean;
+  /** What arrives may be encrypted, and nothing here decrypts it. It would play as noise. */
+  undecipherable?: boolean;
 }
 
 /** Gain while ducked. */
@@ -16,8 +18,8 @@ const LOWERED = 0.35;
 export const GESTURES = ["click", "keydown"];
 
 /** Returns the gain for a slot of that volume. */
-export function levelOf({ deafened, lowered }: Listening, volume: number): number {
-  return deafened ? 0 : volume * (lowered ? LOWERED : 1);
+export function levelOf({ deafened, lowered, undecipherable }: Listening, volume: number): number {
+  return deafened || undecipherable ? 0 : volume * (lowered ? LOWERED : 1);
 }
 
 /** Rejects if the device is not permitted or no longer exists. */
