@@ -3,7 +3,6 @@ import { account } from "./zh/account";
 import { broadcast } from "./zh/broadcast";
 import { call, connection, online } from "./zh/calls";
 import { captions } from "./zh/captions";
-import { chat, emoji } from "./zh/chat";
 import { confirm } from "./zh/confirm";
 import { encryption } from "./zh/encryption";
 import { keyLinks } from "./zh/key-links";
@@ -36,9 +35,7 @@ export const initial = {
   room,
   controls,
   people,
-  chat,
   confirm,
-  emoji,
   encryption,
   keyLinks,
   home,

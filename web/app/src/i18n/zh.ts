@@ -4,6 +4,7 @@ import { admin } from "./zh/admin";
 import { aside } from "./zh/aside";
 import { bots } from "./zh/bots";
 import { changeLink } from "./zh/change-link";
+import { chat, emoji } from "./zh/chat";
 import { customEmoji, formatting } from "./zh/formatting";
 import { inbox } from "./zh/inbox";
 import { house } from "./zh/house";
@@ -26,7 +27,9 @@ export const zh: Dictionary = {
   aside,
   bots,
   changeLink,
+  chat,
   customEmoji,
+  emoji,
   formatting,
   groups,
   hall,

@@ -20,7 +20,6 @@ export const chat = {
   whisperTo: (name: string) => `Private to ${name}`,
   stopWhisper: "Message everyone instead",
   onlyYouAnd: (name: string) => `Only you and ${name}`,
-  whispersToYou: (name: string) => `Private message from ${name}`,
   delivered: "delivered",
   stored: "sent",
   reply: "Reply",

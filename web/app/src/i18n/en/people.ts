@@ -1,5 +1,6 @@
 /** Names, the member list and a user's menu. */
 export const people = {
+  whispersToYou: (name: string) => `Private message from ${name}`,
   marks: { guest: "guest", bot: "bot", agent: "listening bot", phone: "phone", stream: "stream" },
   ranks: { owner: "owner", moderator: "moderator" },
   marked: (name: string, note: string) => `${name} (${note})`,

@@ -21,7 +21,6 @@ export const chat: typeof en.chat = {
   whisperTo: (name) => `私聊 ${name}`,
   stopWhisper: "改为发给所有人",
   onlyYouAnd: (name) => `仅您和 ${name} 可见`,
-  whispersToYou: (name) => `来自 ${name} 的私聊消息`,
   delivered: "已送达",
   stored: "已发送",
   reply: "回复",

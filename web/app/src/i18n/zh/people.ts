@@ -1,6 +1,7 @@
 import type * as en from "../en/people";
 
 export const people: typeof en.people = {
+  whispersToYou: (name) => `来自 ${name} 的私聊消息`,
   marks: { guest: "访客", bot: "机器人", agent: "机器人在听", phone: "电话", stream: "推流" },
   ranks: { owner: "所有者", moderator: "管理员" },
   marked: (name, note) => `${name}（${note}）`,

@@ -50,7 +50,7 @@ export function openChat(
   chat.onmessage = ({ kind, user, name, text, unencrypted }) => {
     if (kind !== "whisper") return;
     if (preferences.sounds && !page.quiet.doNotDisturb) chimes.whisper();
-    const { chat: words, encryption } = page.language.t;
+    const { people: words, encryption } = page.language.t;
     const author = page.labels.label({ id: user, name });
     announce(`${words.whispersToYou(author)}${unencrypted ? ` (${encryption.short.off})` : ""}: ${plain(text)}`);
   };

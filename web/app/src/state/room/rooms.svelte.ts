@@ -406,7 +406,7 @@ export class Rooms {
     this.#whispers = [...this.#whispers.slice(-199), whisper];
     const { language, toasts } = this.#page;
     const text = hideSpoilers(whisper.text) || describeFiles(whisper.files ?? [], language.t.files);
-    toasts.show(`${language.t.chat.whispersToYou(this.#page.labels.label(whisper.from))}: ${text}`);
+    toasts.show(`${language.t.people.whispersToYou(this.#page.labels.label(whisper.from))}: ${text}`);
   }
 
   /** Shows the lobby with a validation error. */
