@@ -140,6 +140,8 @@
     background: var(--paper);
     color: var(--ink);
     overflow: auto;
+    /* Keeps a focused field clear of a sticky button. */
+    scroll-padding-bottom: 96px;
   }
   .page {
     display: grid;

@@ -101,6 +101,10 @@
 </section>
 
 <style>
+  /* A card that floats below the top bar must not cover the join button. */
+  :global(body:has([data-testid="inside-room"]) > [data-above-toasts]) {
+    margin-top: 76px;
+  }
   section {
     display: flex;
     flex-wrap: wrap;
