@@ -34,7 +34,7 @@ test("on a phone, Back closes one menu, sheet or dialog at a time", async ({ per
 
   await test.step("a confirmation closes before the page beneath it", async () => {
     await ada.get("room-more").click();
-    await ada.get("room-settings").click();
+    await ada.get("menu-room-settings").click();
     await page.getByRole("tab", { name: "General" }).click();
     await ada.get("room-title-field").fill("The den");
     await ada.get("page-close").click();

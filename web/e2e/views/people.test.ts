@@ -10,7 +10,6 @@ test("Add member has the focus, and Enter adds only a single match", async ({ pe
   for (const one of [ben, bea, wang]) await house.signUp(one);
   await ask(ada.page, [["make_room", { name: "den", enter: "invited" }]]);
   await ada.page.goto("/r/den");
-  await ada.get("room-more").click();
   await ada.get("room-settings").click();
   await ada.get("room-people").click();
   await expect(ada.get("room-person")).toHaveCount(1);
