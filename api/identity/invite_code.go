@@ -4,29 +4,35 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"math/big"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/golang-jwt/jwt/v5"
 )
 
-// An invite code has 130 bits, and no punctuation that a chat app could cut off or read as markup.
+// An invite code has 128 bits. Clients must never take it for the damaged key of an encrypted room, so it lacks the
+// letters that end a key, and the digits of escapes such as "=3D". It has no punctuation for a chat app to cut off.
 const (
-	inviteCodeLength   = 22
-	inviteCodeAlphabet = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
+	inviteCodeLength   = 23
+	inviteCodeAlphabet = "abcdefhijklmnopqrstuvxyzBCDEFGHIJKLMNOPRSTUVWXYZ"
 )
 
+var inviteCodeForm = regexp.MustCompile(`^[a-zA-Z]{23}$`)
+
 // IsInviteCode reports whether a token has the form of an invite code, which no other token has.
-func IsInviteCode(token string) bool {
-	return len(token) == inviteCodeLength && strings.Trim(token, inviteCodeAlphabet) == ""
-}
+func IsInviteCode(token string) bool { return inviteCodeForm.MatchString(token) }
 
 // InviteCodeOf returns the short form of a signed invitation. It depends on the signature, so it is as secret as that.
 func InviteCodeOf(token string) string {
 	sum := sha256.Sum256([]byte("hubbub invite code " + token))
-	digits := new(big.Int).SetBytes(sum[:]).Text(len(inviteCodeAlphabet))
-	padded := strings.Repeat("0", inviteCodeLength) + digits
-	return padded[len(padded)-inviteCodeLength:]
+	rest, base := new(big.Int).SetBytes(sum[:]), big.NewInt(int64(len(inviteCodeAlphabet)))
+	code := make([]byte, inviteCodeLength)
+	for i := range code {
+		_, digit := rest.DivMod(rest, base, new(big.Int))
+		code[i] = inviteCodeAlphabet[digit.Int64()]
+	}
+	return string(code)
 }
 
 // WithoutSignature returns the part of a signed token that is no secret.

@@ -38,7 +38,7 @@ type inviteLinkParams struct {
 
 // inviteLinkResult is an InviteLink of the protocol: an invitation for a link. It is empty if guests need no token.
 type inviteLinkResult struct {
-	// A code of 22 letters and digits, or the signed token if the server cannot store a code.
+	// A code of 23 letters, or the signed token if the server cannot store a code.
 	Token string `json:"token,omitempty"`
 	// When it expires, in Unix milliseconds.
 	Expires int64 `json:"expires,omitempty"`

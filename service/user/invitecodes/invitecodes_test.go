@@ -86,7 +86,7 @@ func TestGuessingIsRateLimitedPerNetwork(t *testing.T) {
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
 	guess := func(from netip.Prefix) int {
-		_, err := codes.Expand(ended, "0123456789abcdefABCDEF", from, nil)
+		_, err := codes.Expand(ended, "bcdefhijkmnBCDEFHIJKLMN", from, nil)
 		return objects.ErrorOf(err).Code
 	}
 	for tries := 0; guess(network) != 429; tries++ {

@@ -17,7 +17,7 @@ import (
 	"hubbub/test/helpers/testclient"
 )
 
-const unknownCode = "0123456789abcdefABCDEF"
+const unknownCode = "bcdefhijkmnBCDEFHIJKLMN"
 
 func (d *den) link(by *user) (code, id string) {
 	made := by.must("invite_link", object{"room": tea})
@@ -31,7 +31,7 @@ func (d *den) connectWith(token string) response {
 func TestInviteCodeWorksWhereverItsInvitationDoes(t *testing.T) {
 	testDen(t, func(t *testing.T, d *den) {
 		code, id := d.link(d.host)
-		require.Regexp(t, `^[0-9a-zA-Z]{22}$`, code)
+		require.Regexp(t, `^[a-zA-Z]{23}$`, code)
 		gus := newUser(t, d.at, "Gus", code)
 		require.True(t, d.reads(gus))
 		gus.must("renew", object{"token": code})
@@ -118,7 +118,7 @@ func TestInviteCodeOfAnEphemeralRoomExpiresAndIsSwept(t *testing.T) {
 		host := newTokenUser(t, s.WithAcks(), "host", testclient.Grants{"role": "host"})
 		host.must("join", object{"room": "nook"})
 		code := host.must("invite_link", object{"ttl": 60_000}).field("token")
-		require.Len(t, code, 22)
+		require.Len(t, code, 23)
 		require.Equal(t, code, host.must("invite_link", nil).field("token"))
 		s.Connect(t, client.ConnectParams{Token: code, Name: "Gus"}).In("nook")
 

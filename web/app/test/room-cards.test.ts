@@ -1,11 +1,12 @@
 import { HubbubError, hasRoomKey, parseRoomLink, secretIn } from "@hubbub/client";
+import fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { findingOf, Lookups, maxAgeMs } from "../src/chat/room-card/lookups";
 import { markdown } from "../src/text/markdown";
 import { roomAddressOf, roomCardsIn } from "../src/text/room-address";
 
 const origin = "https://voice.example.org";
-const code = "0123456789abcdefABCDEF";
+const code = "bcdefhijkmnBCDEFHIJKLMN";
 const key = "Zk3_pQ7x-Lm9aB2cVt8RhQ";
 const tokenOf = (claims: object) => `a.${Buffer.from(JSON.stringify(claims)).toString("base64url")}.c`;
 const invitation = tokenOf({ hubbub: { room: "tea" } });
@@ -37,10 +38,15 @@ test("a message has at most three cards, and none for a spoiler, code or a label
 });
 
 test("an invite code is taken for neither a room key nor a sign-in", () => {
-  for (const token of [code, "k3DZk3apQ7xbLm9aB2cVt8", "23k3DZk3apQ7xbLm9aB2cV", "eyJZk3apQ7xbLm9aB2cVt8"]) {
+  const letter = fc.constantFrom(..."abcdefhijklmnopqrstuvxyzBCDEFGHIJKLMNOPRSTUVWXYZ");
+  const codes = fc.string({ unit: letter, minLength: 23, maxLength: 23 });
+  const property = fc.property(codes, (token) => {
     const link = `${origin}/r/tea#token=${token}`;
-    expect([hasRoomKey(link), secretIn(link), parseRoomLink(link)?.key]).toEqual([false, undefined, undefined]);
-  }
+    expect([hasRoomKey(`${link} now`), secretIn(link)]).toEqual([false, undefined]);
+    expect(parseRoomLink(link)).toMatchObject({ key: undefined, token });
+    expect(parseRoomLink(`${origin}/r/tea#k=${key}&token=${token}`)).toMatchObject({ key, token });
+  });
+  fc.assert(property, { numRuns: 1_000, seed: 1 });
 });
 
 test("lookups are shared, and limited until they are old", async () => {

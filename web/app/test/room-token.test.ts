@@ -4,7 +4,7 @@ import { takeTokenForRoom } from "../src/text/room-token";
 
 const tokenOf = (claims: object) => `a.${btoa(JSON.stringify(claims))}.c`;
 const invitation = tokenOf({ hubbub: { room: "vault" } });
-const code = "0123456789abcdefABCDEF";
+const code = "bcdefhijkmnBCDEFHIJKLMN";
 
 test.each([
   ["/r/vault", invitation, undefined, true],

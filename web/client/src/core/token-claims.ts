@@ -1,6 +1,6 @@
 /** Whether a token is the short form of an invitation. The form is that of api/identity/invite_code.go. */
 export function isInviteCode(token: string): boolean {
-  return /^[\dA-Za-z]{22}$/u.test(token);
+  return /^[A-Za-z]{23}$/u.test(token);
 }
 
 /** Reads the claims of a JWT without verifying them. An invite code names nobody. Undefined for any other text. */

@@ -1027,7 +1027,7 @@ export interface Invitation {
 
 /** An invitation for a link. It is empty if guests need no token. */
 export interface InviteLink {
-  /** A code of 22 letters and digits, or the signed token if the server cannot store a code. */
+  /** A code of 23 letters, or the signed token if the server cannot store a code. */
   readonly token?: string;
   /** When it expires, in Unix milliseconds. */
   readonly expires?: number;
