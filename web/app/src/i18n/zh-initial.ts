@@ -6,16 +6,16 @@ import { captions } from "./zh/captions";
 import { confirm } from "./zh/confirm";
 import { encryption } from "./zh/encryption";
 import { keyLinks } from "./zh/key-links";
-import { banner, ended } from "./zh/ends";
+import { ended } from "./zh/ends";
 import { files } from "./zh/files";
 import { home } from "./zh/home";
 import { help, lobby, microphone } from "./zh/lobby";
-import { idle, moves } from "./zh/moves";
+import { moves } from "./zh/moves";
 import { notifications } from "./zh/notifications";
 import { people } from "./zh/people";
 import { recording } from "./zh/recording";
 import { controls, room, video } from "./zh/room";
-import { settings, shortcuts, test, voice } from "./zh/settings";
+import { settings, shortcuts, voice } from "./zh/settings";
 import { safety } from "./zh/safety";
 import { input } from "./zh/input";
 
@@ -44,17 +44,14 @@ export const initial = {
   recording,
   broadcast,
   captions,
-  idle,
   moves,
   notifications,
-  banner,
   ended,
   call,
   video,
   connection,
   online,
   settings,
-  test,
   shortcuts,
   voice,
   input,

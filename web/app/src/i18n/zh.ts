@@ -5,8 +5,10 @@ import { aside } from "./zh/aside";
 import { bots } from "./zh/bots";
 import { changeLink } from "./zh/change-link";
 import { chat, emoji } from "./zh/chat";
+import { test } from "./zh/connection-test";
 import { customEmoji, formatting } from "./zh/formatting";
 import { inbox } from "./zh/inbox";
+import { banner, idle } from "./zh/interruptions";
 import { house } from "./zh/house";
 import { moderation } from "./zh/moderation";
 import { music } from "./zh/music";
@@ -25,6 +27,7 @@ export const zh: Dictionary = {
   ...initial,
   admin,
   aside,
+  banner,
   bots,
   changeLink,
   chat,
@@ -34,6 +37,7 @@ export const zh: Dictionary = {
   groups,
   hall,
   house,
+  idle,
   inbox,
   moderation,
   music,
@@ -45,5 +49,6 @@ export const zh: Dictionary = {
   reading,
   sidebar,
   sounds,
+  test,
   tile,
 };

@@ -1,22 +1,4 @@
-/** Connections that break, and rooms that one is out of. */
-export const banner = {
-  reconnecting: "Connection lost. Reconnecting…",
-  retryIn: (s: number) => `Connection lost. Retrying in ${s} s.`,
-  back: "Reconnected.",
-  media: "Voice disconnected. Reconnecting… Chat still works.",
-  mediaBlocked:
-    "Can’t connect to voice. Your network or the server may be blocking it. Chat still works, and we’ll keep trying.",
-  mediaUnsupported: "This browser doesn’t support voice. You can still chat.",
-  playback: "Your browser blocked audio playback.",
-  resume: "Enable audio",
-  microphone: "Your microphone is paused by your browser or device.",
-  camera: "Your camera is paused by your browser or device.",
-  reopen: "Turn back on",
-  absence: "Your microphone and video were turned off while you were away.",
-  absenceShort: "Muted while away",
-  gotIt: "Got it",
-};
-
+/** Rooms that one is out of. */
 export const ended = {
   left: { title: "See you soon!", text: (room: string) => `You’ve left ${room}.` },
   removed: { title: "You were kicked", text: (room: string) => `A host kicked you from ${room}. You can rejoin.` },

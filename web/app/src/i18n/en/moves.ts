@@ -38,10 +38,3 @@ export const moves = {
 };
 
 /** People who have not been there for long leave a room, if its hosts want that. */
-export const idle = {
-  title: "Still there?",
-  /** `room` is empty when they leave the voice chat. */
-  text: (room: string) =>
-    room ? `You’ll be moved to ${room} in one minute.` : "You’ll be disconnected from voice in one minute.",
-  stay: "I’m here",
-};

@@ -32,9 +32,3 @@ export const moves: typeof en.moves = {
   back: "返回",
   screenStopped: "您的屏幕共享已停止。",
 };
-
-export const idle: typeof en.idle = {
-  title: "您还在吗？",
-  text: (room) => (room ? `一分钟后您将被移至“${room}”。` : "一分钟后您将断开语音。"),
-  stay: "我还在",
-};
