@@ -40,6 +40,8 @@ test("only the listed files use the network", () => {
     "app/src/audio/noise/model.ts": 1,
     "app/src/dialogs/RemoteControl.svelte": 1,
     "app/worker/offline.html": 1,
+    // A room's address on this server, which `roomAddressOf` has found to hold no key.
+    "app/src/chat/room-card/open-room.ts": 1,
     // The embedding page's own endpoint.
     "client/src/connection/token-url.ts": 1,
     // Addresses and IDs that came from the server.

@@ -9,7 +9,7 @@ const WIDE = { width: 1280, height: 720 };
 const REFUSED = /the server responded with a status of 40[0-9]/;
 
 const invitationOf = async (person: Person): Promise<string> => {
-  await expect(person.get("invite-link")).toHaveValue(/^http/);
+  await expect(person.get("invite-link")).toHaveValue(/#token=/);
   return person.get("invite-link").inputValue();
 };
 
