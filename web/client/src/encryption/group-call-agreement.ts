@@ -1,12 +1,10 @@
-import type { Participant } from "../core/protocol.js";
 import { deriveCaptionKeys, type CaptionKeys } from "./call-captions.js";
-import { encodeFlags, readSignal } from "./call-signal.js";
+import { encodeFlags } from "./call-signal.js";
 import { concat, decode, encode } from "./crypto/bytes.js";
-import { KEY_LENGTH } from "./crypto/primitives.js";
 import type { KeySink } from "./frames/messages.js";
 import { GroupAgreement } from "./group-agreement.js";
 import type { GroupSignal } from "./group-sending.js";
-import type { AgreementHandlers, KeyAgreement, RoomView } from "./key-agreement.js";
+import type { AgreementHandlers, KeyAgreement } from "./key-agreement.js";
 import { KeyHandover, type InheritedKey } from "./key-handover.js";
 import { KeyPackagePublisher } from "./key-package-publisher.js";
 import { Keyring } from "./keyring.js";
@@ -103,14 +101,13 @@ export class GroupCallAgreement implements KeyAgreement {
   async #createGroup(): Promise<void> {
     if (!this.#handover) return;
     const { room, handlers, ownName } = this.#parts;
-    const keyring = await Keyring.create(encode(new Uint8Array(KEY_LENGTH)), room);
+    const keyring = await Keyring.forGroupCall(room);
     if (this.#closed) return;
     const status = (agreed: EncryptionStatus) => {
       this.#agreed = agreed;
       this.#report();
     };
-    const forGroup = { request: handlers.request, room: () => withoutFlags(handlers.room()), status };
-    this.#group = new GroupAgreement(keyring, this.#handover, forGroup, ownName);
+    this.#group = new GroupAgreement(keyring, this.#handover, { ...handlers, status }, ownName);
     if (this.#joined) this.#group.roomChanged();
   }
 
@@ -126,14 +123,4 @@ export class GroupCallAgreement implements KeyAgreement {
     if (!signal.member || !this.#group) return flags;
     return encode(concat(await this.#group.keyring.keyPackage(this.#user), decode(flags)));
   }
-}
-
-/** Returns the room with the key packages of an encrypted room. */
-function withoutFlags(room: RoomView): RoomView {
-  const strip = (participant: Participant): Participant => {
-    const { keyPackage = "" } = participant;
-    const isMember = readSignal(keyPackage).kind === "member";
-    return { ...participant, keyPackage: isMember ? encode(decode(keyPackage).slice(0, -1)) : "" };
-  };
-  return { ...room, participants: room.participants.map(strip) };
 }

@@ -63,6 +63,8 @@ export class Keyring {
   readonly keyId: string;
   readonly chatKey: CryptoKey;
   readonly #keys: Keys;
+  /** Bytes after a key package that are not about keys. */
+  #flagsLength = 0;
 
   private constructor(keys: Keys) {
     this.#keys = keys;
@@ -90,6 +92,13 @@ export class Keyring {
     });
   }
 
+  /** A group call's room key is no secret, and its key packages are followed by a byte of flags. */
+  static async forGroupCall(room: string): Promise<Keyring> {
+    const keyring = await Keyring.create(encode(new Uint8Array(KEY_LENGTH)), room);
+    keyring.#flagsLength = 1;
+    return keyring;
+  }
+
   /** Our public key, authenticated for this user. */
   async keyPackage(user: string): Promise<Bytes> {
     const {
@@ -101,13 +110,13 @@ export class Keyring {
 
   /** Returns undefined unless the key package was made for this user with the room key. */
   async verify(user: string, keyPackage: Bytes): Promise<Member | undefined> {
-    if (keyPackage.length !== KEY_PACKAGE_LENGTH) return undefined;
+    if (keyPackage.length !== KEY_PACKAGE_LENGTH + this.#flagsLength) return undefined;
     const publicKey = keyPackage.slice(0, PUBLIC_KEY_LENGTH);
     if (
       !(await crypto.subtle.verify(
         "HMAC",
         this.#keys.mac,
-        keyPackage.subarray(PUBLIC_KEY_LENGTH),
+        keyPackage.subarray(PUBLIC_KEY_LENGTH, KEY_PACKAGE_LENGTH),
         concat(publicKey, utf8(user)),
       ))
     )
