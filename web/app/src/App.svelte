@@ -22,7 +22,7 @@
 
   let { app, chunks }: { app: App; chunks: Chunks } = $props();
   // svelte-ignore state_referenced_locally -- there is one for the page's whole life
-  const { calls, home, navigation, page, rooms } = app;
+  const { calls, connection, home, navigation, page, rooms } = app;
   // svelte-ignore state_referenced_locally
   app.provide();
   followDraftOwner(page, home);
@@ -37,6 +37,9 @@
     const { t } = language;
     const rings = calls.incoming[0];
     if (rings) return `${t.call.isCalling(page.labels.label(rings.from))} · Hubbub`;
+    const invitation = connection.rings.find(({ to, adds }) => to.id === connection.user?.id && !adds);
+    if (invitation) return `${t.call.isCalling(page.labels.label(invitation.from))} · Hubbub`;
+    if (navigation.groupCall) return `${t.call.group} · Hubbub`;
     if (route.kind === "call") return `${t.call.with(page.labels.label(route.call.person))} · Hubbub`;
     const unread = home.open ? home.unread + home.toReview : (navigation.session?.chat.unread ?? 0);
     const room = home.open ? home.title : titles.of(route.kind === "ended" ? route.room : navigation.room);
@@ -133,7 +136,7 @@
   <voice.SoundsBlocked expectsCalls={home.open || preferences.reachable} />
 {/if}
 
-{#if voice}<voice.MiniPlayer />{/if}
+{#if voice}<voice.MiniPlayer /><voice.Rings />{/if}
 
 {#if calls.incoming[0]}
   {#key calls.incoming[0].id}<IncomingCall call={calls.incoming[0]} />{/key}

@@ -1,5 +1,6 @@
 /** The entry of the chunk for rooms and calls; see `Chunks`. */
 export { default as CallScreen } from "./calls/CallScreen.svelte";
+export { default as Rings } from "./calls/Rings.svelte";
 export { default as DeviceDialog } from "./dialogs/DeviceDialog.svelte";
 export { default as Shortcuts } from "./dialogs/ShortcutsDialog.svelte";
 export { default as MiniPlayer } from "./recordings/MiniPlayer.svelte";

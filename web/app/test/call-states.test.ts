@@ -107,7 +107,6 @@ test("accepting a call leaves the room and offers to return", async () => {
   expect(client.join.mock.lastCall?.[0]).toBe("call:c1");
   expect(client.join.mock.lastCall?.[1]).toMatchObject({
     muted: false,
-    slots: 2,
     video: 2,
     encryption: "ask",
     encryptionMemory: { offered: false, encrypted: false, consented: false },

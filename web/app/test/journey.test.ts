@@ -202,7 +202,6 @@ test("a call resumes after a reload when the account and guest names differ", as
   // The browser may ask for the microphone, and the join does not wait for that.
   expect(client.join.mock.lastCall?.[1]).not.toHaveProperty("microphone");
   expect(client.join.mock.lastCall?.[1]).toMatchObject({
-    slots: 2,
     video: 2,
     encryption: "ask",
     refuseUnencrypted: false,

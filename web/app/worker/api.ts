@@ -5,6 +5,7 @@ export interface Push {
   readonly conversation?: string;
   readonly seq?: number;
   readonly call?: string;
+  readonly ring?: string;
   /** Unix milliseconds. */
   readonly expiresAt?: number;
   readonly over?: string;
@@ -36,9 +37,16 @@ export interface UnreadMessages {
 export interface Call {
   readonly id: string;
   readonly from: User;
-  readonly media: "audio" | "video";
   readonly state: string;
+  /** Of a 1:1 call. */
+  readonly media?: "audio" | "video";
+  /** Of a ring. */
+  readonly room?: string;
+  readonly title?: string;
 }
+
+/** A 1:1 call, or a ring into a room. */
+export type Kind = "call" | "ring";
 
 /** Browsers soon terminate a worker that shows no notification. */
 const timeoutMs = 5_000;
@@ -64,8 +72,8 @@ export async function fetchUnread(conversation: string): Promise<UnreadMessages 
   return unread && { ...unread, posts: await Promise.all(unread.posts.map(labelled)) };
 }
 
-export async function fetchCall(id: string): Promise<Call | undefined> {
-  const call = (await get<{ call?: Call }>(`calls/${encodeURIComponent(id)}`))?.call;
+export async function fetchCall(kind: Kind, id: string): Promise<Call | undefined> {
+  const call = (await get<Partial<Record<Kind, Call>>>(`${kind}s/${encodeURIComponent(id)}`))?.[kind];
   return call && labelled(call);
 }
 
@@ -74,7 +82,7 @@ async function post(path: string): Promise<void> {
   await fetch(`/v1/notifications/${path}`, { method: "POST", headers, body: "{}" }).catch(() => undefined);
 }
 
-export const decline = (call: string) => post(`calls/${encodeURIComponent(call)}/decline`);
+export const decline = (kind: Kind, id: string) => post(`${kind}s/${encodeURIComponent(id)}/decline`);
 
 /** Acknowledges a conversation's messages up to `seq`, so that this device gets no more pushes for them. */
 export const acknowledge = (conversation: string, seq: number) =>

@@ -14,5 +14,5 @@ test.each([
     if (path.includes("/calls/")) return Promise.resolve(Response.json({ call: { from: { id, name: "Cy" } } }));
     return Promise.resolve(sender ? Response.json(sender) : Response.error());
   });
-  expect((await fetchCall("c1"))?.from.name).toBe(name);
+  expect((await fetchCall("call", "c1"))?.from.name).toBe(name);
 });

@@ -1,7 +1,7 @@
 import { closableAfterMs, showReplacing } from "../src/notifications/platform/replacing";
 import { plain } from "../src/text/plain";
 import { shown } from "./language";
-import { fetchCall, acknowledge, fetchUnread, type Push } from "./api";
+import { fetchCall, acknowledge, fetchUnread, type Call, type Kind, type Push } from "./api";
 
 declare const self: ServiceWorkerGlobalScope;
 
@@ -19,6 +19,7 @@ export interface Target {
   /** The newest message shown. */
   readonly seq?: number;
   readonly call?: string;
+  readonly ring?: string;
 }
 
 const ringIntervalMs = 4_000;
@@ -70,8 +71,10 @@ function closeSoon(tag: string, delayMs = closeDelayMs): void {
 }
 
 export async function handlePush(push: Push): Promise<void> {
-  const { conversation, call, over, quietly = false } = push;
-  if (call !== undefined) return over === undefined ? ring(call, push.expiresAt ?? 0) : silence(call, over);
+  const { conversation, over, quietly = false } = push;
+  const kind = push.ring === undefined ? "call" : "ring";
+  const id = push[kind];
+  if (id !== undefined) return over === undefined ? ring(kind, id, push.expiresAt ?? 0) : silence(kind, id, over);
   if (conversation === undefined) return;
   if (over === undefined) return showMessages(conversation, !quietly);
   closeSoon(conversationTag(conversation));
@@ -117,27 +120,27 @@ async function showMessages(id: string, renotify: boolean): Promise<void> {
 /** Ringing calls. A call can end while its details are still being fetched. */
 const ringing = new Set<string>();
 
-async function ring(id: string, expiresAt: number): Promise<void> {
+async function ring(kind: Kind, id: string, expiresAt: number): Promise<void> {
   ringing.add(id);
   try {
-    await ringUntilEnded(id, expiresAt);
+    await ringUntilEnded(kind, id, expiresAt);
   } finally {
     ringing.delete(id);
   }
 }
 
 /** A notification alerts only once, so show it again until the call ends or the user dismisses it. */
-async function ringUntilEnded(id: string, expiresAt: number): Promise<void> {
+async function ringUntilEnded(kind: Kind, id: string, expiresAt: number): Promise<void> {
   const must = await mustShow();
   if (!must && (await isPageFocused())) return;
-  const call = await fetchCall(id);
-  if (call && call.state !== "ringing") return silence(id, call.state);
+  const call = await fetchCall(kind, id);
+  if (call && call.state !== "ringing") return silence(kind, id, call.state);
   if (!ringing.has(id)) return;
   const tag = callTag(id);
-  const data: Target = { path: "/", call: id };
+  const data: Target = { path: "/", [kind]: id };
   const title = call ? shown.isCalling(call.from.name) : shown.call;
   const options = {
-    body: call ? shown[call.media] : "",
+    body: call ? describe(call) : "",
     tag,
     data,
     renotify: true,
@@ -152,12 +155,17 @@ async function ringUntilEnded(id: string, expiresAt: number): Promise<void> {
   while (!must && Date.now() + ringIntervalMs < expiresAt) {
     await new Promise((resolve) => setTimeout(resolve, ringIntervalMs));
     const [before] = await self.registration.getNotifications({ tag });
-    if ((before?.data as Target | undefined)?.call !== id || !ringing.has(id)) return;
+    if ((before?.data as Target | undefined)?.[kind] !== id || !ringing.has(id)) return;
     await show(title, options);
   }
 }
 
-async function silence(id: string, state: string): Promise<void> {
+/** A group call without a name is only a voice call here. */
+function describe({ media = "audio", room = "call:", title }: Call): string {
+  return title ?? (room.startsWith("call:") ? shown[media] : room);
+}
+
+async function silence(kind: Kind, id: string, state: string): Promise<void> {
   ringing.delete(id);
   const tag = callTag(id);
   const missed = state === "missed" || state === "cancelled";
@@ -167,7 +175,7 @@ async function silence(id: string, state: string): Promise<void> {
     ((await isPageFocused()) || (!missed && (await self.registration.getNotifications({ tag })).length === 0))
   )
     return close(tag);
-  const call = missed ? await fetchCall(id) : undefined;
+  const call = missed ? await fetchCall(kind, id) : undefined;
   const data: Target = { path: "/" };
   await show(missed ? shown.missed : shown.elsewhere, {
     body: call ? shown.missedFrom(call.from.name) : "",

@@ -35,7 +35,9 @@ self.addEventListener("push", (event) => event.waitUntil(handlePush((event.data?
 self.addEventListener("notificationclick", (event) => {
   event.notification.close();
   const target = event.notification.data as Target;
-  if (event.action === "decline" && target.call !== undefined) return event.waitUntil(decline(target.call));
+  const declines = event.action === "decline";
+  if (declines && target.call !== undefined) return event.waitUntil(decline("call", target.call));
+  if (declines && target.ring !== undefined) return event.waitUntil(decline("ring", target.ring));
   event.waitUntil(open(target));
 });
 

@@ -1,5 +1,7 @@
 <script lang="ts">
   import type { CallMedia, User } from "@hubbub/client";
+  import { Ringer } from "../ringing/ringer.svelte";
+  import { ringWords } from "../i18n/ring-words";
   import { useCalls, useConnection, useHome, useOptionalRoomPart, usePage, usePeople } from "../state/context";
   import { currentDialogCloser, openAccount } from "../state/app/global-dialogs.svelte";
   import { openComposer } from "../state/room/open-composer.svelte";
@@ -46,6 +48,19 @@
   /** Whether the user can voice whisper to them, in any room. A voice agent hears no whispers. */
   const mayWhisper = $derived(place && !isAgent && permissions?.may("voice_whisper") && !roomInfo?.inCall);
 
+  const ringer = new Ringer();
+  const mayRing = $derived(
+    ringer.isAvailable && !ringer.excluded.includes(person.id) && !people.names.isBot(person.id),
+  );
+  const ringLabel = $derived.by(() => {
+    const words = ringWords(language.locale);
+    return roomInfo?.inCall ? words.addToCall : words.ringInto(titles.of(roomInfo?.name ?? ""));
+  });
+
+  function ring() {
+    void ringer.ring(current);
+    onclose();
+  }
   function call(media: CallMedia) {
     void calls.place(person, media);
     onclose();
@@ -111,6 +126,9 @@
         </button>
       {/if}
     </div>
+    {#if mayRing}
+      <MenuItem icon="invite" testid="person-ring" onclick={ring}><span class="cut">{ringLabel}</span></MenuItem>
+    {/if}
     {#if openComposer.exists}
       <MenuItem icon="at" testid="person-mention" onclick={mention}>{t.people.mention}</MenuItem>
     {/if}

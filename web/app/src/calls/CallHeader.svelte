@@ -1,7 +1,8 @@
 <script lang="ts">
   import type { Participant } from "@hubbub/client";
   import { openSettings } from "../state/app/global-dialogs.svelte";
-  import { useOptionalRoomPart, usePage, usePeople } from "../state/context";
+  import { ringWords } from "../i18n/ring-words";
+  import { useConnection, useHome, useNavigation, useOptionalRoomPart, usePage, usePeople } from "../state/context";
   import type { CurrentCall } from "../state/room/navigation.svelte";
   import EncryptionBadge from "../room/EncryptionBadge.svelte";
   import PersonMenu from "../room/PersonMenu.svelte";
@@ -10,6 +11,7 @@
   import Icon, { type IconName } from "../ui/Icon.svelte";
   import TopBar from "../ui/TopBar.svelte";
   import type { FullScreen } from "../video/fullscreen.svelte";
+  import AddPeople from "../ringing/AddPeople.svelte";
   import ConnectionButton from "./ConnectionButton.svelte";
   import { duration } from "../text/duration";
 
@@ -26,7 +28,17 @@
   const { language } = usePage();
   const users = usePeople();
   const video = $derived.by(useOptionalRoomPart("video"));
+  const connection = useConnection();
+  const navigation = useNavigation();
+  const home = useHome();
   const t = $derived(language.t);
+  const isGroup = $derived(navigation.groupCall !== undefined);
+  const title = $derived.by(() => {
+    if (!isGroup) return users.label(current.person);
+    const groupChat = home.conversations.find(({ id }) => id === current.group?.conversation);
+    return groupChat ? home.nameOf(groupChat) : t.call.group;
+  });
+  const mayAdd = $derived(video !== undefined && connection.client?.rings !== undefined && connection.may("call"));
   const isVideoCall = $derived(current.media === "video" || hasVideo || Boolean(video?.camera));
 
   let now = $state(Date.now());
@@ -36,6 +48,7 @@
     return () => clearTimeout(timer);
   });
   let anchor = $state<HTMLElement | null>(null);
+  let adding = $state<HTMLElement | null>(null);
 </script>
 
 {#snippet tool(
@@ -58,7 +71,7 @@
   </button>
 {/snippet}
 
-<TopBar title={users.label(current.person)} over={hasVideo}>
+<TopBar {title} over={hasVideo}>
   {#snippet mark()}{#if onback}{@render tool("back", "back", t.home.back, "", onback)}{/if}{/snippet}
   {#snippet line()}
     <div class="facts">
@@ -77,6 +90,15 @@
         "",
         (event) => (anchor = event.currentTarget),
       )}{/if}
+    {#if mayAdd}
+      {@render tool(
+        "call-add",
+        "invite",
+        ringWords(language.locale).add,
+        "",
+        (event) => (adding = event.currentTarget),
+      )}
+    {/if}
     {#if video?.mayFlip}{@render tool("camera-switch", "flip", t.video.flip, "", () => video.flip())}{/if}
     {#if fullScreen.supported && (hasVideo || fullScreen.on)}
       {@render tool(
@@ -93,6 +115,8 @@
     {#if video}<ChatButton {chat} place="header" over={hasVideo} />{/if}
   {/snippet}
 </TopBar>
+
+{#if adding && video}<AddPeople anchor={adding} onclose={() => (adding = null)} />{/if}
 
 {#if anchor && other}
   <PersonMenu person={other} {anchor} onclose={() => (anchor = null)} />

@@ -15,17 +15,12 @@
   const navigation = useNavigation();
   const rooms = useRooms();
   const t = $derived(language.t.call);
-  const again = $derived(
-    outcome.kind === "missed"
-      ? t.callBack
-      : outcome.kind === "elsewhere" ||
-          outcome.kind === "forbidden" ||
-          outcome.kind === "busy" ||
-          outcome.kind === "inCall" ||
-          outcome.kind === "dnd"
-        ? ""
-        : t.again,
-  );
+  const isOfGroup = $derived(outcome.kind === "groupEnded" || outcome.kind === "groupFailed");
+  const again = $derived.by(() => {
+    const isFutile = ["elsewhere", "forbidden", "busy", "inCall", "dnd"].includes(outcome.kind);
+    if (isFutile || isOfGroup) return "";
+    return outcome.kind === "missed" ? t.callBack : t.again;
+  });
   const text = $derived.by(() => {
     const { kind, person, to = "" } = outcome;
     return kind === "left"
@@ -44,7 +39,7 @@
 <aside
   data-testid="call-outcome"
   data-kind={outcome.kind}
-  aria-label={t.with(users.label(outcome.person))}
+  aria-label={isOfGroup ? t.group : t.with(users.label(outcome.person))}
   data-above-toasts
   transition:fly={{ y: -10, duration: prefersReducedMotion.current ? 0 : 200 }}
   onpointerenter={() => calls.readOutcome(true)}

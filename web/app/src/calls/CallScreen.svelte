@@ -1,9 +1,10 @@
 <script lang="ts">
-  import { useOptionalRoomPart } from "../state/context";
+  import { useNavigation, useOptionalRoomPart } from "../state/context";
   import type { Snippet } from "svelte";
   import ChatPanel from "../chat/ChatPanel.svelte";
   import type { CurrentCall } from "../state/room/navigation.svelte";
   import CallView from "./CallView.svelte";
+  import GroupCallView from "./GroupCallView.svelte";
 
   interface Props {
     current: CurrentCall;
@@ -18,11 +19,13 @@
   /** A call with its chat beside it, or below it on a phone. */
   let { current, chatShown = $bindable(false), conversation, unread = 0, onback }: Props = $props();
   const chat = $derived.by(useOptionalRoomPart("chat"));
+  const navigation = useNavigation();
+  const View = $derived(navigation.groupCall ? GroupCallView : CallView);
 </script>
 
 <div class="screen" class:with-chat={chatShown && (conversation || chat)}>
   <div class="call">
-    <CallView
+    <View
       {current}
       {onback}
       chat={{

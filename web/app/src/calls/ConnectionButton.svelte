@@ -40,7 +40,7 @@
     onclick={() => (opened = true)}
   >
     <span aria-hidden="true"><QualityBars quality={score} /></span>
-    <span>{words}</span>
+    <span class="words">{words}</span>
   </button>
 {/if}
 
@@ -73,6 +73,13 @@
   }
   button:hover {
     background: color-mix(in srgb, var(--ink) 8%, transparent);
+  }
+  /* On a phone, the bars say that all is well. */
+  @container page (max-width: 420px) {
+    [data-quality="good"] .words {
+      position: absolute;
+      clip-path: inset(50%);
+    }
   }
   h2 {
     padding: 2px 6px 10px;

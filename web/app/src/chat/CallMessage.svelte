@@ -1,13 +1,17 @@
 <script lang="ts">
-  import { useCalls, usePage, usePeople } from "../state/context";
+  import { ringWords } from "../i18n/ring-words";
+  import { useCalls, useConnection, useHome, usePage, usePeople } from "../state/context";
   import type { Chat } from "../state/room/chat.svelte";
   import type { Entry } from "../text/timeline";
   import Icon from "../ui/Icon.svelte";
-  import { describeCall, isMissedCall } from "./summary";
+  import { describeRecord } from "./call-record";
+  import { isMissedCall } from "./summary";
 
-  /** A call record in a direct conversation. */
+  /** A call record in a direct conversation or group chat. */
   let { entry, chat, now }: { entry: Entry; chat: Chat; now: number } = $props();
-  const { language } = usePage();
+  const { language, titles } = usePage();
+  const connection = useConnection();
+  const home = useHome();
   const people = usePeople();
   const calls = useCalls();
   const t = $derived(language.t.chat);
@@ -15,9 +19,27 @@
   const other = $derived(chat.conversation?.people.find((person) => person.id !== chat.self));
   const missed = $derived(isMissedCall(call, entry.own));
   const taken = $derived(call.state === "ended");
-  const words = $derived(
-    describeCall(call, entry.own, entry.own ? (other ? people.label(other) : "") : people.label(entry), t),
+  const ringText = $derived(ringWords(language.locale));
+  /** An earlier call that was cut off by a failure has no duration either, but is then not the newest. */
+  const isRunning = $derived(
+    call.duration === undefined &&
+      connection.groupCalls.has(chat.conversation?.id ?? "") &&
+      chat.entries.findLast(({ kind }) => kind === "call")?.key === entry.key,
   );
+  function nameOf(id: string): string {
+    const name = people.of(id)?.name ?? chat.conversation?.people.find((member) => member.id === id)?.name;
+    return name === undefined ? language.t.home.deletedUser : people.label({ id, name });
+  }
+  const words = $derived.by(() => {
+    const facts = {
+      own: entry.own,
+      name: entry.own ? (other ? people.label(other) : "") : people.label(entry),
+      room: call.room === undefined ? "" : titles.of(call.room),
+      people: language.list(call.people?.map(nameOf) ?? []),
+      isRunning,
+    };
+    return describeRecord(call, facts, ringText, t);
+  });
 </script>
 
 <p class:missed data-testid="call-message" data-state={call.state} data-seq={entry.seq} data-key={entry.key}>
@@ -26,7 +48,12 @@
   <time datetime={new Date(entry.time).toISOString()} title={language.when.exact(entry.time)}>
     {language.when.short(entry.time, now)}
   </time>
-  {#if other && !taken}
+  {#if call.room !== undefined && missed && home.rooms.has(call.room)}
+    {@const { room } = call}
+    <button type="button" class="button" onclick={() => home.show({ kind: "room", room })}>
+      {ringText.record.open}
+    </button>
+  {:else if other && !taken}
     <button type="button" class="button" disabled={calls.busy} onclick={() => calls.place(other, call.media)}>
       {entry.own ? language.t.call.again : language.t.call.callBack}
     </button>

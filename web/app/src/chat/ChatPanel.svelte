@@ -21,7 +21,9 @@
     roster.people.filter((person) => person.user !== roster.self.user && !isGatewayUser(person.user)),
   );
   const placeholder = $derived(
-    roomInfo.inCall && others[0] ? language.t.home.write(people.label(others[0])) : t.placeholder,
+    roomInfo.inCall && !roomInfo.inGroupCall && others[0]
+      ? language.t.home.write(people.label(others[0]))
+      : t.placeholder,
   );
 </script>
 

@@ -1,8 +1,9 @@
 import type { CallRecord, LatestPost, User } from "@hubbub/client";
 import type { Dictionary } from "../i18n/en";
+import type { People } from "../state/app/people.svelte";
 import { duration } from "../text/duration";
 import { describeFiles } from "../text/files";
-import { plain } from "../text/plain";
+import { previewOf } from "./preview";
 
 /** Describes a call's outcome. `name` is the peer's, and `own` is true for an outgoing call. */
 export function describeCall(
@@ -28,12 +29,15 @@ export function summarize(
   self: string,
   others: readonly User[],
   t: Dictionary,
-  label = ({ name }: User) => name,
+  people: Pick<People, "label" | "accountName">,
 ): string {
+  const label = (user: User) => people.label(user);
   const own = post.from.id === self;
+  if (post.call?.people) return t.call.group;
+  if (post.call?.ring && post.call.state === "ended") return t.call.audio;
   if (post.call)
     return describeCall(post.call, own, own ? (others[0] ? label(others[0]) : "") : label(post.from), t.chat);
-  const excerpt = plain(post.text).replace(/\s+/gu, " ") || describeFiles(post.files ?? [], t.files);
+  const excerpt = previewOf(post, people).replace(/\s+/gu, " ") || describeFiles(post.files ?? [], t.files);
   const author = own ? t.chat.yourself : others.length > 1 ? label(post.from) : "";
   return author ? t.chat.saidBy(author, excerpt) : excerpt;
 }

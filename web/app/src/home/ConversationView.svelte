@@ -1,5 +1,6 @@
 <script lang="ts">
-  import { useCalls, useConnection, useHome, usePage, usePeople } from "../state/context";
+  import type { CallMedia } from "@hubbub/client";
+  import { useCalls, useConnection, useHome, usePage, usePeople, useRooms } from "../state/context";
   import { isWithDeletedUser, othersIn } from "../text/others";
   import NotificationPrompt from "../notifications/NotificationPrompt.svelte";
   import Icon from "../ui/Icon.svelte";
@@ -9,6 +10,7 @@
   import ChatPane from "./ChatPane.svelte";
   import ConversationMenu from "./ConversationMenu.svelte";
   import AvatarStack from "./AvatarStack.svelte";
+  import GroupCallBar from "./GroupCallBar.svelte";
   import PeopleButton from "./PeopleButton.svelte";
 
   interface Props {
@@ -33,74 +35,89 @@
   // The list is replaced when it loads.
   const loaded = $derived(home.conversations && client?.conversations.loaded);
   let menu = $state<HTMLElement | null>(null);
+
+  const rooms = useRooms();
+  const groupRoom = $derived(conversation?.kind === "group" ? client?.groupCalls?.roomOf(id) : undefined);
+  const running = $derived(groupRoom === undefined ? undefined : connection.groupCalls.get(id));
+  const mayStart = $derived(groupRoom !== undefined && !running && connection.may("call"));
+
+  async function call(media: CallMedia) {
+    if (single) return calls.place(single, media);
+    const person = others[0] ?? connection.user;
+    if (groupRoom === undefined || !person || !(await rooms.confirmLeaving())) return;
+    await calls.joinGroup({ room: groupRoom, conversation: id }, person, { camera: media === "video" });
+  }
 </script>
 
 <main data-testid="read-conversation" data-name={name}>
-  <TopBar title={name} titleTestid="conversation-title">
-    {#snippet mark()}
-      {#if onback}<button
-          type="button"
-          class="icon-button"
-          data-testid="back"
-          title={t.back}
-          aria-label={t.back}
-          onclick={onback}
-        >
-          <Icon name="back" />
-        </button>{/if}
-      <span class="faces"><AvatarStack people={others} size={36} /></span>
-    {/snippet}
-    {#snippet line()}
-      {#if conversation?.kind === "group"}<p class="people cut">
-          {conversation.name
-            ? language.list(conversation.people.map((person) => people.label(person)))
-            : language.t.room.people(conversation.people.length)}
-        </p>{/if}
-    {/snippet}
-    {#snippet tools()}
-      {#if chat}<PinsButton {chat} />{/if}
-      {#if conversation?.kind === "group"}<PeopleButton />{/if}
-      {#if single}
-        <button
-          type="button"
-          class="icon-button"
-          data-testid="conversation-call"
-          title={language.t.call.audio}
-          aria-label={language.t.call.callName(name)}
-          disabled={calls.busy}
-          onclick={() => calls.place(single)}
-        >
-          <Icon name="phone" />
-        </button>
-      {/if}
-      {#if single && !people.names.isBot(single.id)}
-        <button
-          type="button"
-          class="icon-button"
-          data-testid="conversation-call-video"
-          title={language.t.call.video}
-          aria-label={language.t.call.videoName(name)}
-          disabled={calls.busy}
-          onclick={() => calls.place(single, "video")}
-        >
-          <Icon name="video" />
-        </button>
-      {/if}
-      {#if conversation}
-        <button
-          type="button"
-          class="icon-button"
-          data-testid="conversation-menu"
-          title={t.options}
-          aria-label={t.options}
-          aria-haspopup="dialog"
-          onclick={(event) => (menu = event.currentTarget)}
-        >
-          <Icon name="more" />
-        </button>
-      {/if}
-    {/snippet}
-  </TopBar>
+  <div class="head">
+    <TopBar title={name} titleTestid="conversation-title">
+      {#snippet mark()}
+        {#if onback}<button
+            type="button"
+            class="icon-button"
+            data-testid="back"
+            title={t.back}
+            aria-label={t.back}
+            onclick={onback}
+          >
+            <Icon name="back" />
+          </button>{/if}
+        <span class="faces"><AvatarStack people={others} size={36} /></span>
+      {/snippet}
+      {#snippet line()}
+        {#if conversation?.kind === "group"}<p class="people cut">
+            {conversation.name
+              ? language.list(conversation.people.map((person) => people.label(person)))
+              : language.t.room.people(conversation.people.length)}
+          </p>{/if}
+      {/snippet}
+      {#snippet tools()}
+        {#if chat}<PinsButton {chat} />{/if}
+        {#if conversation?.kind === "group"}<PeopleButton />{/if}
+        {#if single || mayStart}
+          <button
+            type="button"
+            class="icon-button"
+            data-testid="conversation-call"
+            title={language.t.call.audio}
+            aria-label={language.t.call.callName(name)}
+            disabled={calls.busy}
+            onclick={() => call("audio")}
+          >
+            <Icon name="phone" />
+          </button>
+        {/if}
+        {#if single ? !people.names.isBot(single.id) : mayStart}
+          <button
+            type="button"
+            class="icon-button"
+            data-testid="conversation-call-video"
+            title={language.t.call.video}
+            aria-label={language.t.call.videoName(name)}
+            disabled={calls.busy}
+            onclick={() => call("video")}
+          >
+            <Icon name="video" />
+          </button>
+        {/if}
+        {#if conversation}
+          <button
+            type="button"
+            class="icon-button"
+            data-testid="conversation-menu"
+            title={t.options}
+            aria-label={t.options}
+            aria-haspopup="dialog"
+            onclick={(event) => (menu = event.currentTarget)}
+          >
+            <Icon name="more" />
+          </button>
+        {/if}
+      {/snippet}
+    </TopBar>
+    {#if running}<GroupCallBar call={running} onjoin={() => call("audio")} />{/if}
+  </div>
   <NotificationPrompt />
   {#if client && conversation}
     {#key `${id} ${connection.generation}`}
@@ -134,6 +151,9 @@
   }
   main:has(> :global(aside)) {
     grid-template-rows: auto auto minmax(0, 1fr);
+  }
+  .head {
+    min-width: 0;
   }
   .faces {
     display: contents;

@@ -6,7 +6,7 @@
   import Icon from "../ui/Icon.svelte";
   import ChatPane from "./ChatPane.svelte";
 
-  /** A call in the signed-in view, with the conversation of its two people. */
+  /** A call in the signed-in view, with the conversation of its two people or its group chat. */
   let { current, onback }: { current: CurrentCall; onback?: (() => void) | undefined } = $props();
   const { language } = usePage();
   const people = usePeople();
@@ -14,6 +14,7 @@
   const connection = useConnection();
   const t = $derived(language.t);
   const stored = $derived(home.conversations.find(({ id }) => id === home.callConversation));
+  const name = $derived(current.group && stored ? home.nameOf(stored) : people.label(current.person));
 </script>
 
 {#snippet conversation()}
@@ -36,10 +37,10 @@
         <ChatPane
           client={connection.client}
           id={stored.id}
-          people={() => [current.person]}
-          placeholder={t.home.write(people.label(current.person))}
+          people={() => (current.group ? stored.people : [current.person])}
+          placeholder={t.home.write(name)}
         >
-          {#snippet empty()}<p>{t.home.emptyConversation(people.label(current.person))}</p>{/snippet}
+          {#snippet empty()}<p>{t.home.emptyConversation(name)}</p>{/snippet}
         </ChatPane>
       {/key}
     {/if}

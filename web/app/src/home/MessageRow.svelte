@@ -1,7 +1,8 @@
 <script lang="ts">
   import type { Conversation } from "@hubbub/client";
   import { summarize } from "../chat/summary";
-  import { useHome, usePage, usePeople } from "../state/context";
+  import { ringWords } from "../i18n/ring-words";
+  import { useConnection, useHome, usePage, usePeople } from "../state/context";
   import { othersIn } from "../text/others";
   import type { MenuAnchor } from "../ui/context-menu";
   import PersonName from "../ui/PersonName.svelte";
@@ -13,13 +14,12 @@
   const { language } = usePage();
   const people = usePeople();
   const home = useHome();
+  const connection = useConnection();
   const name = $derived(home.nameOf(conversation));
   const others = $derived(othersIn(conversation, home.account?.id ?? "", language.t.home.deletedUser));
 
   const latest = $derived(
-    conversation.latest
-      ? summarize(conversation.latest, home.account?.id ?? "", others, language.t, (user) => people.label(user))
-      : "",
+    conversation.latest ? summarize(conversation.latest, home.account?.id ?? "", others, language.t, people) : "",
   );
 </script>
 
@@ -38,7 +38,9 @@
   {#if conversation.lastAt > 0}<time datetime={new Date(conversation.lastAt).toISOString()}>
       {language.when.lately(conversation.lastAt, Date.now())}
     </time>{/if}
-  {#if latest}<span class="latest cut" dir="auto" data-testid="latest">{latest}</span>{/if}
+  {#if connection.groupCalls.has(conversation.id)}
+    <span class="latest cut" data-testid="latest"><strong>{ringWords(language.locale).running}</strong></span>
+  {:else if latest}<span class="latest cut" dir="auto" data-testid="latest">{latest}</span>{/if}
   {#if conversation.unread > 0}<span class="news"><UnreadBadge {conversation} /></span>{/if}
 </ListLink>
 

@@ -19,6 +19,10 @@
   const rings = $derived.by(useRoomPart("rings"));
   const capture = $derived.by(useRoomPart("capture"));
   const call = $derived(roomInfo.inCall ? calls.current : null);
+  const place = $derived.by(() => {
+    if (roomInfo.inGroupCall) return language.t.call.group;
+    return call ? people.label(call.person) : titles.of(roomInfo.name);
+  });
   const t = $derived(language.t.controls);
   const silent = $derived(voice.muted || !voice.hasMicrophone || roster.listener);
   const encryption = $derived(roomInfo.encryption.state);
@@ -67,7 +71,7 @@
                       ? language.t.banner.absenceShort
                       : connected}
       </span>
-      <strong class="cut">{call ? people.label(call.person) : titles.of(roomInfo.name)}</strong>
+      <strong class="cut">{place}</strong>
     </span>
   </button>
   <div class="controls">

@@ -1,6 +1,8 @@
 <script lang="ts">
   import type { InviteLinkOptions } from "@hubbub/client";
   import { onMount } from "svelte";
+  import RingPeople from "../ringing/RingPeople.svelte";
+  import { Ringer } from "../ringing/ringer.svelte";
   import { accessWords } from "../i18n/access-words";
   import { inviteWords } from "../i18n/invite-words";
   import { FormRequest } from "../state/app/form-request.svelte";
@@ -17,7 +19,7 @@
     room: string;
     anchor: HTMLElement;
   }
-  /** Copies a room's link, and shows whom it admits and for how long. */
+  /** Rings people into the user's room. Copies a room's link, and shows whom it admits and for how long. */
   let { room, anchor }: Props = $props();
   const onclose = currentDialogCloser();
   const { keys, language } = usePage();
@@ -28,6 +30,8 @@
   const t = $derived(language.t.house);
   const attempt = new FormRequest(() => language.t.account.problem);
   const id = $props.id();
+  const ringer = new Ringer();
+  const mayRing = $derived(home.open && navigation.room === room && ringer.isAvailable);
 
   const hour = 3_600_000;
   const day = 24 * hour;
@@ -112,6 +116,7 @@
 
 <Popover {anchor} label={t.inviteTo} testid="invite-card" {onclose}>
   <div class="card">
+    {#if mayRing}<RingPeople />{/if}
     <h2>{copied ? language.t.lobby.copied : t.inviteTo}</h2>
     <p role="status" data-testid="invite-words" data-for={link?.audience.for}>
       {words}{#if key !== undefined}{" "}{language.t.encryption.invite}{/if}{#if locked}{" "}{language.t.room

@@ -9,7 +9,8 @@
   const roomInfo = $derived.by(useRoomPart("roomInfo"));
   const t = $derived(language.t.encryption);
   const status = $derived(roomInfo.encryption);
-  const code = $derived(roomInfo.inCall && status.code && `${status.code.slice(0, 3)} ${status.code.slice(3)}`);
+  const isPair = $derived(roomInfo.inCall && !roomInfo.inGroupCall);
+  const code = $derived(isPair && status.code && `${status.code.slice(0, 3)} ${status.code.slice(3)}`);
   /** Most rooms are not encrypted, so there it is only an icon. */
   const quiet = $derived(status.state === "off" && !roomInfo.inCall);
   /** What the panel warns of in an encrypted room. */

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { ringWords } from "../i18n/ring-words";
   import { usePage, useRoomPart } from "../state/context";
   import { describeEncryptionProblem } from "../text/encryption-problem";
 
@@ -9,7 +10,8 @@
   const ownActions = $derived.by(useRoomPart("ownActions"));
   const t = $derived(language.t.encryption);
   const status = $derived(roomInfo.encryption);
-  const groups = $derived(status.code?.match(roomInfo.inCall ? /\d{3}/gu : /\d{5}/gu));
+  const isPair = $derived(roomInfo.inCall && !roomInfo.inGroupCall);
+  const groups = $derived(status.code?.match(isPair ? /\d{3}/gu : /\d{5}/gu));
   const names = (ids: readonly string[] = []) => language.list(ids.flatMap((id) => roster.person(id)?.name ?? []));
   const warnings = $derived(
     (["unverified", "withoutKey", "older"] as const)
@@ -27,7 +29,7 @@
   {:else if status.state !== "on"}
     <p>{describeEncryptionProblem(t, status, roomInfo.peerName)}</p>
   {:else}
-    <p>{roomInfo.inCall ? t.call : t.room}</p>
+    <p>{isPair ? t.call : roomInfo.inCall ? ringWords(language.locale).encrypted : t.room}</p>
     {#each warnings as { kind, people } (kind)}
       <p class="warning" class:severe={kind !== "older"} data-testid="encryption-{kind}">{t[kind](people)}</p>
     {/each}
@@ -40,10 +42,10 @@
     {/if}
     <h3>{t.code}</h3>
     {#if groups}
-      <p class="code" class:long={!roomInfo.inCall} data-testid="encryption-code">
+      <p class="code" class:long={!isPair} data-testid="encryption-code">
         {#each groups as group, i (i)}<span>{`${group} `}</span>{/each}
       </p>
-      <p>{roomInfo.inCall ? t.codeHint : t.roomCodeHint}</p>
+      <p>{isPair ? t.codeHint : t.roomCodeHint}</p>
     {:else}
       <p>{t.codePending}</p>
     {/if}

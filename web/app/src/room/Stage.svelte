@@ -35,6 +35,7 @@
   let stageWidth = $state(0);
   let stageHeight = $state(0);
   const alone = $derived(roster.people.length === 1);
+  const offersInvite = $derived(alone && !roomInfo.inCall);
   /** The height of the invitation below a lone tile, with the space around it. */
   const aloneHeight = $derived(width < 400 ? 210 : 150);
   const { presenter } = $derived(video);
@@ -51,7 +52,7 @@
 
   const hasCameras = $derived(others.some((person) => video.isShown(person, "camera")));
   const layout = $derived(
-    layoutFor(others.length, width, alone ? height - aloneHeight : height, hasCameras ? "videos" : "portraits"),
+    layoutFor(others.length, width, offersInvite ? height - aloneHeight : height, hasCameras ? "videos" : "portraits"),
   );
 
   /** The previous tile order, kept stable when tiles overflow or someone presents. */
@@ -162,7 +163,7 @@
           {/each}
         </ul>
       {/if}
-      {#if alone}
+      {#if offersInvite}
         <div class="alone">
           <h2>{t.aloneTitle}</h2>
           <p>{permissions.mayInvite ? t.alone : t.aloneWithAccess}</p>
@@ -250,7 +251,7 @@
   }
   @container page (max-width: 520px) {
     .stage {
-      padding: 16px 16px 16px;
+      padding: 16px 20px;
     }
     .large {
       margin: 12px 16px 0;

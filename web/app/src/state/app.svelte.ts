@@ -271,10 +271,11 @@ export class App {
       const [{ client }, scopes] = [connection, JSON.parse(reviewed) as string[]];
       if (client && scopes.length > 0) return untrack(() => home.reports.follow(client, scopes));
     });
-    const callPartner = $derived(home.open ? navigation.call?.person : undefined);
+    const call = $derived(home.open ? navigation.call : null);
+    const inGroupCall = $derived(navigation.groupCall !== undefined);
     $effect(() => {
-      const person = callPartner;
-      untrack(() => void home.followCall(person));
+      const [current, isGroup] = [call, inGroupCall];
+      untrack(() => (current && isGroup ? home.followGroupCall(current.group) : void home.followCall(current?.person)));
     });
     // Show the room that was just joined.
     $effect(() => {

@@ -43,7 +43,9 @@
 <div role="group" aria-label={t.home.talkingIn} data-testid="page-voice">
   <p>
     <span class="cut" class:warning>{warning || t.home.talkingIn}</span>
-    <strong class="cut">{roomInfo.inCall ? roomInfo.peerName : titles.of(roomInfo.name)}</strong>
+    <strong class="cut">
+      {roomInfo.inGroupCall ? language.t.call.group : roomInfo.inCall ? roomInfo.peerName : titles.of(roomInfo.name)}
+    </strong>
   </p>
   <button
     type="button"

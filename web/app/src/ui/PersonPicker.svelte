@@ -5,7 +5,7 @@
   import { useConnection, usePage, usePeople } from "../state/context";
   import { bestFirst, suggest } from "../text/name-search";
   import Avatar from "./Avatar.svelte";
-  import Icon from "./Icon.svelte";
+  import Icon, { type IconName } from "./Icon.svelte";
   import PersonName from "./PersonName.svelte";
 
   interface Props {
@@ -23,6 +23,10 @@
      * keeps its height.
      */
     collects?: boolean;
+    /** No account is searched for. */
+    onlyKnown?: boolean;
+    /** What a pick does, unless it adds the person. */
+    action?: { readonly icon: IconName; readonly label: (name: string) => string };
     disabled?: boolean;
     /** The text stays if this resolves to false. */
     onpick: (person: User) => Promise<boolean> | void;
@@ -41,6 +45,8 @@
     known = [],
     excluded,
     collects = false,
+    onlyKnown = false,
+    action,
     disabled = false,
     onpick,
     onemptykey,
@@ -49,7 +55,9 @@
   const connection = useConnection();
   const people = usePeople();
   const id = $props.id();
-  const search = new PersonSearch(async (text) => (await connection.client?.accounts.find(text)) ?? []);
+  const search = new PersonSearch(async (text) =>
+    onlyKnown ? [] : ((await connection.client?.accounts.find(text)) ?? []),
+  );
   onDestroy(() => search.stop());
   let field: HTMLInputElement;
   let list: HTMLElement;
@@ -137,14 +145,14 @@
             class="line-button"
             data-testid={matchTestid}
             data-name={person.name}
-            aria-label={language.t.house.room.addName(people.label(person))}
+            aria-label={(action?.label ?? language.t.house.room.addName)(people.label(person))}
             {disabled}
             onclick={() => pick(person)}
             onkeydown={onarrow}
           >
             <Avatar {person} size="32px" />
             <span class="cut"><PersonName {person} /></span>
-            <Icon name="plus" size={18} />
+            <Icon name={action?.icon ?? "plus"} size={18} />
           </button>
         </li>
       {/each}

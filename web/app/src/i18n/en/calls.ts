@@ -2,6 +2,7 @@
 export const call = {
   audio: "Voice call",
   video: "Video call",
+  group: "Group call",
   call: "Call",
   callName: (name: string) => `Call ${name}`,
   videoName: (name: string) => `Video call ${name}`,
@@ -40,6 +41,8 @@ export const call = {
     interrupted: (name: string) => `Call with ${name} was disconnected. The connection to the server was lost.`,
     left: (name: string, room: string) =>
       `You left the call with ${name} by joining ${room || "a call"} in another tab or on another device.`,
+    groupEnded: () => "You’re no longer in the group call.",
+    groupFailed: () => "Couldn’t join the group call.",
     forbidden: (name: string) => `You don’t have permission to call ${name}.`,
     failed: (name: string) => `Call with ${name} failed.`,
   },

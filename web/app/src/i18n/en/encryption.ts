@@ -52,7 +52,7 @@ export const encryption = {
   allow: "Continue without encryption",
   privacy: "Privacy",
   refuse: "Allow only end-to-end encrypted calls",
-  refuseHint: "If a call can’t be encrypted, its audio and video stay off. Applies to 1:1 calls in this browser.",
+  refuseHint: "If a call can’t be encrypted, its audio and video stay off. Applies to calls in this browser.",
   code: "Verification code",
   codeHint: "Read it to each other. If the codes differ, someone may be listening.",
   codeIs: (digits: string) => `Verification code: ${digits}`,

@@ -3,6 +3,7 @@ import type * as en from "../en/calls";
 export const call: typeof en.call = {
   audio: "语音通话",
   video: "视频通话",
+  group: "群组通话",
   call: "呼叫",
   callName: (name) => `呼叫${name}`,
   videoName: (name) => `与${name}视频通话`,
@@ -40,6 +41,8 @@ export const call: typeof en.call = {
     ended: (name) => `与${name}的通话已结束。`,
     interrupted: (name) => `与服务器的连接中断，与${name}的通话已断开。`,
     left: (name, room) => `您在另一个标签页或设备上加入了${room ? `“${room}”` : "通话"}，已退出与${name}的通话。`,
+    groupEnded: () => "您已退出群组通话。",
+    groupFailed: () => "无法加入群组通话。",
     forbidden: (name) => `您没有权限呼叫${name}。`,
     failed: (name) => `与${name}的通话失败。`,
   },

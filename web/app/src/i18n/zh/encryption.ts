@@ -42,7 +42,7 @@ export const encryption: typeof en.encryption = {
   allow: "不加密并继续",
   privacy: "隐私",
   refuse: "仅允许端到端加密的通话",
-  refuseHint: "如果通话无法加密，音频和视频将保持关闭。适用于此浏览器中的一对一通话。",
+  refuseHint: "如果通话无法加密，音频和视频将保持关闭。适用于此浏览器中的通话。",
   code: "安全码",
   codeHint: "请互相念出核对。如果不一致，可能有人在窃听。",
   codeIs: (digits) => `安全码：${digits}`,

@@ -4,6 +4,7 @@ import { showReplacing } from "./replacing";
 export interface Target {
   readonly conversation?: string;
   readonly call?: string;
+  readonly ring?: string;
 }
 
 /** The message that a page's notification shows. It travels with the notification, so that any tab can update it. */

@@ -2,11 +2,13 @@ import type {
   Action,
   Call,
   Ended,
+  GroupCall,
   Home,
   MovedEvent,
   PermissionSet,
   Person,
   Post,
+  Ring,
   Role,
   User,
   UserState,
@@ -33,6 +35,10 @@ export class Connection {
   home = $state.raw<Home | undefined>();
   /** The user's status, blocks and timeout; undefined if the server has no database. */
   userState = $state.raw<UserState | undefined>();
+  /** The rings from and to the user. */
+  rings = $state.raw<readonly Ring[]>([]);
+  /** The running calls of the user's group chats, by conversation ID. */
+  groupCalls = $state.raw<ReadonlyMap<string, GroupCall>>(new Map());
   readonly blockFilter = new BlockFilter(() => this.userState?.blocked);
   /** Incremented for each new client, to invalidate data loaded by the previous one. */
   generation = $state(0);
@@ -87,6 +93,8 @@ export class Connection {
     this.#stops = [
       client.on("state", () => this.#syncUser(client)),
       client.on("call", (call) => this.oncall(call)),
+      client.rings?.on("ring", () => (this.rings = client.rings?.ringing ?? [])) ?? (() => {}),
+      client.groupCalls?.on("changed", () => (this.groupCalls = client.groupCalls?.running ?? new Map())) ?? (() => {}),
       client.on("whisper", (whisper) => this.onwhisper(whisper)),
       client.on("moved", (move) => this.onmoved(move)),
       client.on("home", (home) => (this.home = home)),
@@ -164,6 +172,8 @@ export class Connection {
     const { client } = this;
     this.client = this.user = null;
     this.userState = this.#permissions = undefined;
+    this.rings = [];
+    this.groupCalls = new Map();
     void client?.close().catch(() => {});
   }
 }

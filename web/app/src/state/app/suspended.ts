@@ -44,6 +44,8 @@ export interface SuspendedCall extends Suspended {
   readonly call: string;
   /** The peer and initial media. Absent if saved by an earlier release. */
   readonly with?: { readonly person: User; readonly media: CallMedia };
+  /** Set in a group call. */
+  readonly group?: { readonly room: string; readonly conversation?: string | undefined };
   /** Call start in Unix milliseconds. */
   readonly since: number;
   /** The room to go back to afterwards. */

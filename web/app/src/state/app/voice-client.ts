@@ -35,6 +35,7 @@ type Internal =
   | "publishingChanged"
   | "stopAfterAbsence"
   | "leaveForAnother"
+  | "grow"
   | "displace";
 
 /** The subset of the SDK that the app uses and the development fixture fakes. */
@@ -65,6 +66,8 @@ export type VoiceClient = Pick<
     | "lastingRooms"
     | "notifications"
     | "phone"
+    | "rings"
+    | "groupCalls"
     | "sounds"
   >
 > & {
@@ -75,6 +78,10 @@ export type VoiceClient = Pick<
   readonly admin?: Client["admin"];
   /** The fixture has none. */
   readonly phone?: Client["phone"];
+  /** The fixture has none. */
+  readonly rings?: Client["rings"];
+  /** The fixture has none. */
+  readonly groupCalls?: Client["groupCalls"];
   /** The fixture has none. */
   readonly setToken?: Client["setToken"];
   readonly bots: Pick<Bots, keyof Bots>;

@@ -4,7 +4,7 @@ import { linkFragment } from "../../text/room-key";
 import { pathOfView, viewFromUrl, type View } from "../../text/view";
 import type { Connection } from "../app/connection.svelte";
 import { isChatCovered } from "../app/global-dialogs.svelte";
-import type { End, Navigation } from "../room/navigation.svelte";
+import type { End, GroupCallPlace, Navigation } from "../room/navigation.svelte";
 import type { Page } from "../app/page.svelte";
 import type { People } from "../app/people.svelte";
 import { MessageAlerts } from "./message-alerts";
@@ -48,7 +48,7 @@ export class Home {
   callShown = $state(false);
   /** Whether the call's chat is open. */
   callChat = $state(false);
-  /** The ID of the direct conversation with the other person of the call, if both have accounts. */
+  /** The ID of the direct conversation with the other person of the call, if both have accounts, or of its group chat. */
   callConversation = $state<string>();
   readonly search: Search;
   readonly reads: Reads;
@@ -223,6 +223,7 @@ export class Home {
       client.notifications.on("told", (conversation, seq) => this.alerts.shownElsewhere(conversation, seq)),
       roomList.on("rooms", list),
       roomList.watch(),
+      this.#followGroupCalls(client),
     ];
     read();
     list();
@@ -266,11 +267,19 @@ export class Home {
     try {
       const [known] = await client.accounts.people([person.id]);
       const conversation = known?.account ? await client.conversations.open({ user: person.id }) : undefined;
-      if (this.#navigation.call?.person === person) this.callConversation = conversation?.id;
+      const isCurrent = this.#navigation.call?.person === person && !this.#navigation.groupCall;
+      if (isCurrent) this.callConversation = conversation?.id;
       if (this.callShown) this.showCall();
     } catch {
       // The call has its own chat, which is not stored.
     }
+  }
+
+  /** Shows a group call. Unless it is a group chat's, it has a chat of its own, which all its participants can read. */
+  followGroupCall(group: GroupCallPlace | undefined): void {
+    this.callConversation = group?.conversation;
+    this.callChat = false;
+    this.showCall();
   }
 
   showCall(): void {
@@ -347,6 +356,27 @@ export class Home {
       this.#connection.home = undefined;
       return true;
     }
+  }
+
+  /** A call may be running already in a group chat to which the user is added. */
+  #followGroupCalls({ conversations, groupCalls }: VoiceClient): () => void {
+    if (!groupCalls) return () => {};
+    const count = () => conversations.list.filter(({ kind }) => kind === "group").length;
+    let known = 0;
+    let stopWatching: (() => void) | undefined;
+    const follow = () => {
+      const before = known;
+      known = count();
+      if (known === before) return;
+      stopWatching?.();
+      stopWatching = groupCalls.watch();
+    };
+    const stop = conversations.on("list", follow);
+    follow();
+    return () => {
+      stop();
+      stopWatching?.();
+    };
   }
 
   #followConversations(list: readonly Conversation[]): void {

@@ -32,6 +32,8 @@ export class Notifications {
   readonly #page: Page;
   readonly #connection: Connection;
   readonly #home: Home;
+  /** The last ring that was accepted from a notification, perhaps before the page learned of it. */
+  acceptedRing = $state<string>();
   readonly #calls: Calls;
   /** A call answered from a notification before the page learned of it. */
   #answering = $state<string>();
@@ -186,9 +188,10 @@ export class Notifications {
     });
   }
 
-  #open({ conversation, call }: Target): void {
+  #open({ conversation, call, ring }: Target): void {
     if (conversation !== undefined) this.#home.showConversation(conversation);
     if (call !== undefined) this.#answering = call;
+    if (ring !== undefined) this.acceptedRing = ring;
   }
 
   /** Handles the launch URL of the installed app: the last view, or the list named by a shortcut. */

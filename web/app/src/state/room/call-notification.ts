@@ -5,10 +5,15 @@ import { hasAttention } from "../app/attention";
 /** How long the browser's tabs have to agree on which of them rings. */
 const claimMs = 150;
 
-/** The system notification for an incoming call while the window has no focus, if they are supported and permitted. */
+/** The system notification for an incoming call or ring while the window has no focus, if they are supported and permitted. */
 export class CallNotification {
   readonly #claims = new AlertClaims();
+  readonly #kind: "call" | "ring";
   #shown = "";
+
+  constructor(kind: "call" | "ring" = "call") {
+    this.#kind = kind;
+  }
 
   /** Resolves to false if another tab rings for this call. */
   async show(title: Promise<string>, body: string, call: string): Promise<boolean> {
@@ -17,7 +22,7 @@ export class CallNotification {
     const mine = (await this.#claims.claim(`call-${call}`, claimMs)) || hasAttention();
     void title.then((title) => {
       if (mine && this.#shown === call && !hasAttention())
-        void notify({ title, body, tag: `call-${call}`, target: { call }, sticky: true });
+        void notify({ title, body, tag: `call-${call}`, target: { [this.#kind]: call }, sticky: true });
     });
     return mine;
   }

@@ -1,10 +1,10 @@
 import { HubbubError } from "@hubbub/client";
 import type { Call, CallMedia, EncryptionMemory, User } from "@hubbub/client";
-import type { OwnCall, SeatRequest } from "@hubbub/client/internal/voice";
+import type { OwnCall, Seat, SeatRequest } from "@hubbub/client/internal/voice";
 import { Ringtone } from "../../audio/ringtone";
 import { CallNotification } from "./call-notification";
 import type { Connection } from "../app/connection.svelte";
-import type { CurrentCall, Navigation } from "./navigation.svelte";
+import type { CurrentCall, GroupCallPlace, Navigation } from "./navigation.svelte";
 import type { Page } from "../app/page.svelte";
 import { suspendedCall } from "../app/suspended";
 import type { VoiceRoom } from "../app/voice-client";
@@ -25,6 +25,8 @@ export type OutcomeKind =
   | "ended"
   | "interrupted" // nobody hung up
   | "left" // the user entered voice in another tab or on another device
+  | "groupEnded"
+  | "groupFailed"
   | "forbidden"
   | "failed";
 
@@ -50,13 +52,14 @@ interface JoinState {
   readonly encryption?: EncryptionMemory;
   /** The call is this tab's, even if its session has not outlasted the reload. */
   readonly takeOver?: boolean;
+  readonly group?: GroupCallPlace;
 }
 
 const newCall: EncryptionMemory = { offered: false, encrypted: false, consented: false };
 /** An earlier release saved nothing, so the call may have been encrypted. */
 const unknownCall: EncryptionMemory = { offered: true, encrypted: true, consented: false };
 
-/** The other person's camera and screen. */
+/** The other person's camera and screen. A group call adds more on demand. */
 const callVideoSlots = 2;
 /** How long an outcome is shown, in milliseconds; longer when there is a room to go back to. */
 const outcomeDurationMs = 9_000;
@@ -90,6 +93,8 @@ export class Calls {
   #encryption = newCall;
   /** The call that was placed or answered here, until it is over or the user ends it. */
   #own: OwnCall<VoiceRoom> | undefined;
+  /** The seat of the user's group call, which has no `OwnCall`. */
+  #groupSeat: Seat<VoiceRoom> | undefined;
 
   constructor(page: Page, connection: Connection, navigation: Navigation) {
     this.#page = page;
@@ -100,6 +105,11 @@ export class Calls {
 
   get current(): CurrentCall | null {
     return this.#navigation.call;
+  }
+
+  /** The server lets other calls ring for a user who is in a group call, as in a room. */
+  get #isInPair(): boolean {
+    return this.current !== null && !this.#navigation.groupCall;
   }
 
   /** Whether any call is ringing or active. */
@@ -163,7 +173,7 @@ export class Calls {
   /** Accepts with or without the user's own camera. The other person's is shown in either case. */
   async accept(call: Call, withCamera = false): Promise<void> {
     const voice = this.#connection.client?.voice;
-    if (!voice || this.accepting || this.current) return;
+    if (!voice || this.accepting || this.#isInPair) return;
     this.accepting = call.id;
     this.cancel();
     this.#shelveOutcome();
@@ -178,6 +188,22 @@ export class Calls {
     this.#updateRingtone();
   }
 
+  /** Joins a group call, instead of any room or other call. `person` has rung the user, or is a member of the chat. */
+  async joinGroup(group: GroupCallPlace, person: User, entry: JoinState = {}): Promise<void> {
+    const voice = this.#connection.client?.voice;
+    if (!voice || this.accepting || this.#navigation.groupCall?.room === group.room) return;
+    this.cancel();
+    this.#hangUp();
+    this.#shelveOutcome();
+    const silence = this.#navigation.session?.voice.watchSilence()();
+    const call = { id: group.room, media: entry.camera ? "video" : "audio" } as const;
+    const request = this.#enter(call, person, { ...silence, ...entry, group });
+    const title = () => this.#page.language.t.call.group;
+    const { seat } = voice.join(group.room, { ...request, groupCall: true, title });
+    this.#followGroup(seat, person, call.media);
+    await seat.entered();
+  }
+
   async decline(call: Call): Promise<void> {
     this.#remove(call);
     await this.#connection.finish(this.#connection.client?.answer(call.id, false));
@@ -186,8 +212,9 @@ export class Calls {
   hangUp(): void {
     const { current } = this;
     if (!current) return;
+    const kind = this.#navigation.groupCall ? "groupEnded" : "ended";
     this.#hangUp();
-    this.#end("ended", current.person, current.media);
+    this.#end(kind, current.person, current.media);
   }
 
   dismiss(): void {
@@ -216,7 +243,7 @@ export class Calls {
   suspend(): void {
     const { current } = this;
     if (!current) return;
-    const { session } = this.#navigation;
+    const { session, groupCall: group } = this.#navigation;
     // A microphone that only a held key keeps open must come back muted.
     const [muted, camera] = [session ? !session.voice.talks : false, session?.video.camera != null];
     const resume = this.#connection.client?.suspend();
@@ -226,6 +253,7 @@ export class Calls {
     suspendedCall.save({
       call: id,
       with: { person, media },
+      ...(group && { group }),
       resume,
       name: this.#page.name,
       since,
@@ -248,6 +276,7 @@ export class Calls {
       await this.#connection.prepare();
       const client = this.#connection.open(suspended.name, suspended.resume);
       const user = await client.connect();
+      if (suspended.group && begun) return await this.joinGroup(suspended.group, begun.person, suspended);
       const call = client.calls.find(({ id, state }) => id === suspended.call && state === "accepted");
       // The peer hung up, or the grace period expired.
       if (!call) return void (begun && this.#show("ended", begun.person, begun.media, undefined, suspended.back));
@@ -273,9 +302,22 @@ export class Calls {
       if (state === "ringing" && call && this.outgoing) this.outgoing = { ...this.outgoing, call };
       if (state !== "over") return;
       this.#own = undefined;
-      if (own.seat) this.#onLeft(own, person, media);
+      if (own.seat && call?.grown) this.#followGroup(own.seat, person, media);
+      else if (own.seat) this.#onLeft(own, person, media);
       else if (call && own.callee === undefined) this.#onAnswerFailed(call, own.error);
       else if (call) this.#onNotAnswered(call); // `place` reports a refusal
+    });
+  }
+
+  #followGroup(seat: Seat<VoiceRoom>, person: User, media: CallMedia): void {
+    this.#groupSeat = seat;
+    seat.on("changed", () => {
+      if (seat !== this.#groupSeat || seat.state !== "closed") return;
+      this.#groupSeat = undefined;
+      const reason = seat.departure?.reason;
+      if (reason === "closed") return; // the page is unloading
+      this.#page.leavesDevicesOff ||= reason === "replaced";
+      this.#end(seat.error && !seat.room ? "groupFailed" : "groupEnded", person, media);
     });
   }
 
@@ -306,7 +348,7 @@ export class Calls {
   }
 
   #onRinging(call: Call): void {
-    if (this.current || this.incoming.some(({ id }) => id === call.id)) return;
+    if (this.#isInPair || this.incoming.some(({ id }) => id === call.id)) return;
     this.incoming = [...this.incoming, call];
     this.#dropCrossed(call.from);
     const { t } = this.#page.language;
@@ -327,7 +369,7 @@ export class Calls {
     if (this.outgoing?.person.id === person.id && !this.outgoing.call) this.cancel();
   }
 
-  #remove(call: Call): void {
+  #remove(call: Pick<Call, "id">): void {
     this.incoming = this.incoming.filter(({ id }) => id !== call.id);
     this.#silent.delete(call.id);
     if (this.incoming.length === 0) this.#notification.close();
@@ -341,19 +383,21 @@ export class Calls {
   }
 
   /** Shows an accepted call instead of the user's room, and returns the request for its seat. */
-  #enter(call: Call, person: User, entry: JoinState): SeatRequest<VoiceRoom> {
+  #enter(call: Pick<Call, "id" | "media">, person: User, entry: JoinState): SeatRequest<VoiceRoom> {
     const {
       since = Date.now(),
-      back = this.#navigation.room || this.#returnRoom,
+      back = this.#navigation.room || (this.current?.back ?? this.#returnRoom),
       muted = false,
       deafened = false,
       camera = false,
       encryption = newCall,
+      group,
     } = entry;
     const { language, preferences, toasts } = this.#page;
-    const current = { id: call.id, person, media: call.media, since, back };
+    const current = { id: call.id, person, media: call.media, since, back, ...(group && { group }) };
     const talks = !muted && preferences.talkMode === "open";
     this.#encryption = encryption;
+    this.#groupSeat = undefined; // the controller replaces it
     this.#remove(call);
     this.#ring.stop();
     if (this.#navigation.session?.video.screen) toasts.show(language.t.moves.screenStopped);
@@ -365,7 +409,6 @@ export class Calls {
     };
     return {
       ...(entry.takeOver && { takeOver: true }),
-      slots: 2,
       video: callVideoSlots,
       encryption: "ask",
       encryptionMemory: encryption,
@@ -389,7 +432,7 @@ export class Calls {
 
   #end(kind: OutcomeKind, person: User, media: CallMedia): void {
     const { current } = this;
-    const lasted = current && kind === "ended" ? Date.now() - current.since : undefined;
+    const lasted = current && (kind === "ended" || kind === "groupEnded") ? Date.now() - current.since : undefined;
     this.#show(kind, person, media, lasted, current?.back);
     if (current) this.#navigation.go({ kind: "lobby" });
     this.#stopCalling();
@@ -434,9 +477,10 @@ export class Calls {
   }
 
   #hangUp(): void {
-    const own = this.#own;
-    this.#own = undefined;
+    const [own, groupSeat] = [this.#own, this.#groupSeat];
+    this.#own = this.#groupSeat = undefined;
     if (own) void this.#connection.finish(own.hangUp());
+    if (groupSeat) void this.#connection.finish(groupSeat.leave());
   }
 }
 

@@ -1,5 +1,6 @@
 import type { EncryptionStatus } from "@hubbub/client";
 import { describeEncryptionProblem } from "../../text/encryption-problem";
+import { isGroupCode } from "../../text/verification-code";
 import type { Page } from "../app/page.svelte";
 
 /** Returns a listener that notifies the user when a call stops or starts being encrypted, and when it has a new code. */
@@ -20,6 +21,9 @@ export function reportCallEncryption(
     }
     if (state !== "off" && notice !== undefined) toasts.withdraw(notice);
     if (code === undefined || code === lastCode) return;
+    // A group call's code changes with every join, which its participants see.
+    const isRoutine = isGroupCode(code) && notice === undefined && (lastCode === undefined || isGroupCode(lastCode));
+    if (isRoutine) return void (lastCode = code);
     if (notice !== undefined) toasts.show(t.callIsOn);
     else if (lastCode !== undefined) toasts.show(t.codeChanged);
     announce(`${t.state.on}. ${t.codeIs([...code].join(" "))}`);

@@ -31,9 +31,19 @@ export interface End {
   readonly to?: string | undefined;
 }
 
+export interface GroupCallPlace {
+  readonly room: string;
+  /** The group chat that it belongs to. */
+  readonly conversation?: string | undefined;
+}
+
 export interface CurrentCall {
+  /** The call's id, or the room of a group call that the user has joined. */
   id: string;
+  /** The other party, or whoever has led the user into a group call. */
   person: User;
+  /** Set if it was a group call from the user's start. A call can also grow into one: see `RoomInfo.inGroupCall`. */
+  group?: GroupCallPlace;
   /** The initial media. Either side can toggle the camera later. */
   media: CallMedia;
   /** Start time in Unix milliseconds. */
@@ -96,6 +106,12 @@ export class Navigation {
 
   get call(): CurrentCall | null {
     return this.place.kind === "call" ? this.place.call : null;
+  }
+
+  /** The group call that the user is in, or is joining. */
+  get groupCall(): GroupCallPlace | undefined {
+    const roomInfo = this.session?.roomInfo;
+    return this.call?.group ?? (roomInfo?.inGroupCall ? { room: roomInfo.name } : undefined);
   }
 
   /** The joined room's name; empty in a call or outside a room. */

@@ -6,10 +6,11 @@ export class RoomInfo {
   readonly name: string;
   /** Whether the room belongs to a call. */
   readonly inCall: boolean;
+  inGroupCall: boolean;
   /** The key of an end-to-end encrypted room. */
   key: string | undefined;
   encryption: EncryptionStatus;
-  /** The name of the other side of a call, once they have joined. */
+  /** The name of the other side of a call, once they have joined. In a group, it is one who cannot encrypt, if any. */
   peerName = $state<string>();
   /** New participants cannot join. */
   locked = $state(false);
@@ -28,6 +29,7 @@ export class RoomInfo {
     this.#room = room;
     this.name = room.name;
     this.inCall = inCall;
+    this.inGroupCall = $state(room.isGroupCall);
     this.key = $state(room.key);
     this.encryption = $state.raw(room.encryption);
     this.locked = room.locked;
@@ -55,6 +57,7 @@ export class RoomInfo {
     return [
       this.#client.on("roomSettings", () => this.#readSettings()),
       this.#room.on("participants", () => this.#readHostSettings()),
+      this.#room.on("groupCall", () => (this.inGroupCall = true)),
       this.#room.on("key", (key) => (this.key = key)),
       this.#room.on("locked", (locked) => (this.locked = locked)),
       this.#room.on("participants", () => this.#readPeer()),
@@ -67,8 +70,9 @@ export class RoomInfo {
 
   #readPeer(): void {
     if (!this.inCall) return;
-    const { participants, self } = this.#room;
-    const peer = [...participants.values()].find(({ id }) => id !== self.id);
+    const { participants, self, encryption } = this.#room;
+    const others = [...participants.values()].filter(({ id }) => id !== self.id);
+    const peer = others.find(({ id }) => encryption.withoutKey.includes(id)) ?? others[0];
     if (peer) this.peerName = peer.name;
   }
 

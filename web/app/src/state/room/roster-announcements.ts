@@ -6,8 +6,9 @@ export function announceRosterChanges(
   { page, client, room, inCall, chimes }: PartContext,
   { announcer, layout, permissions, roster }: Pick<RoomParts, "announcer" | "layout" | "permissions" | "roster">,
 ): (() => void)[] {
-  // Joins and leaves are not announced in calls or large rooms.
-  const isQuiet = () => inCall || layout.active;
+  // Joins and leaves are not announced in 1:1 calls or large rooms.
+  const isPair = () => inCall && !room.isGroupCall;
+  const isQuiet = () => isPair() || layout.active;
   return [
     room.on("participantJoined", (person) => {
       if (isQuiet()) return;
@@ -36,7 +37,7 @@ export function announceRosterChanges(
     }),
     room.on("speaking", () => {
       // Announcing the speaker would be noise in a one-to-one call.
-      if (inCall) return;
+      if (isPair()) return;
       const { language } = page;
       const names = roster.speakers.map((person) => page.labels.label(person));
       announcer.speaking(
