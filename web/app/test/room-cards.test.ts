@@ -50,7 +50,7 @@ test("an invite code is taken for neither a room key nor a sign-in", () => {
 });
 
 test("lookups are shared, and limited until they are old", async () => {
-  const preview = vi.fn(async (room: string) => ({ room, participants: 0, people: [] }));
+  const preview = vi.fn((room: string) => Promise.resolve({ room, participants: 0, people: [] }));
   const lookups = new Lookups({ preview });
   const stateOf = async (room: string, now: number) => (await lookups.find({ room }, now)).state;
   const states = await Promise.all(Array.from({ length: 100 }, (_, i) => stateOf(`room-${i % 50}`, 0)));
