@@ -82,7 +82,7 @@
     {/if}
     {#if reason === "unavailable"}
       <button type="button" class="button" data-testid="test-connection" onclick={openConnectionTest}>
-        {language.t.test.title}
+        {t.testConnection}
       </button>
     {/if}
     {#if step !== "home"}

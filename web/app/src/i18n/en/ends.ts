@@ -1,5 +1,6 @@
 /** Rooms that one is out of. */
 export const ended = {
+  testConnection: "Connection test",
   left: { title: "See you soon!", text: (room: string) => `You’ve left ${room}.` },
   removed: { title: "You were kicked", text: (room: string) => `A host kicked you from ${room}. You can rejoin.` },
   room_closed: { title: "This room was closed", text: (room: string) => `A host closed ${room}. You can rejoin.` },

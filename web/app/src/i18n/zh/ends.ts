@@ -1,6 +1,7 @@
 import type * as en from "../en/ends";
 
 export const ended: typeof en.ended = {
+  testConnection: "网络检测",
   left: { title: "下次见！", text: (room) => `您已离开“${room}”。` },
   removed: { title: "您已被移出房间", text: (room) => `主持人已将您移出“${room}”，您可以重新加入。` },
   room_closed: { title: "房间已关闭", text: (room) => `主持人已关闭“${room}”，您可以重新加入。` },
