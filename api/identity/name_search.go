@@ -26,8 +26,8 @@ func WithoutSeparators(name string) string {
 	}, name)
 }
 
-// MatchesUnspaced reports whether name is a Chinese, Japanese or Korean one, and typed is any part of it. Both must have
-// the same normalization.
+// MatchesUnspaced reports whether name is a Chinese, Japanese or Korean one, and typed is any part of it. Both must
+// have the same normalization.
 func MatchesUnspaced(name, typed string) bool {
 	part := WithoutSeparators(typed)
 	return part != "" && IsUnspaced(name) && strings.Contains(WithoutSeparators(name), part)

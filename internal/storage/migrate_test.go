@@ -252,7 +252,8 @@ func TestUpgradeAddsInviteCodesAndKeepsInvitations(t *testing.T) {
 
 func TestUpgradeKeepsBansWithoutDetails(t *testing.T) {
 	withOldSchema(t, 132, func(t *testing.T, at storage.Location, old *storage.DB) {
-		database.Exec(t, old, `INSERT INTO user_bans (id, reason, created_at, expires_at) VALUES ('troll', 'spam', 1, 0)`)
+		database.Exec(t, old,
+			`INSERT INTO user_bans (id, reason, created_at, expires_at) VALUES ('troll', 'spam', 1, 0)`)
 		require.NoError(t, old.Close())
 
 		bans, err := accountdb.New(database.Open(t, at)).Bans(t.Context(), "", 10, time.Now())

@@ -19,7 +19,7 @@ test("every picker of people is a PersonPicker", () => {
 });
 
 test("typing searches once, after a pause", async () => {
-  const find = vi.fn(async (text: string) => named(text));
+  const find = vi.fn((text: string) => Promise.resolve(named(text)));
   const search = new PersonSearch(find);
   search.typed = "B";
   search.typed = "Ben ";
@@ -32,7 +32,7 @@ test("typing searches once, after a pause", async () => {
 });
 
 test("settling does not wait for the pause, and drops the result for an earlier text", async () => {
-  const search = new PersonSearch(async (text) => named(text));
+  const search = new PersonSearch((text) => Promise.resolve(named(text)));
   search.typed = "Ben";
   const outdated = search.settle();
   search.typed = "Cy";
