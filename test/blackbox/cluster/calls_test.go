@@ -74,6 +74,35 @@ func TestCallRingsOnAllNodesAndOneDeviceAnswers(t *testing.T) {
 	}
 }
 
+func TestRingReachesAnotherNodeAndGrowsACall(t *testing.T) {
+	t.Parallel()
+	c := sharedCluster(t)
+	type ringEvent struct{ Ring struct{ ID, State string } }
+	var delays []time.Duration
+	ring := func(from, to *testclient.Person, user string) (id string) {
+		var sent ringEvent
+		began := time.Now()
+		from.MustCall("ring", map[string]string{"to": user}, &sent)
+		testclient.Await(to, "ring", func(e ringEvent) bool { return e.Ring.ID == sent.Ring.ID })
+		delays = append(delays, time.Since(began))
+		return sent.Ring.ID
+	}
+	for range full(20, 3) {
+		ada, bea := c.two(t)
+		cem := c.members[2].member(t, testclient.Unique("cem"))
+		call := bea.MustAccept(ada.MustRing(bea.User(), "audio").ID)
+		ada.In(call.Room)
+		bea.In(call.Room)
+		bea.MustCall("approve_ring", map[string]string{"ring": ring(ada, bea, cem.User())}, nil)
+		id := ring(ada, cem, cem.User())
+		cem.In(call.Room)
+		testclient.Await(ada, "ring", func(e ringEvent) bool { return e.Ring.ID == id && e.Ring.State == "accepted" })
+		require.Zero(t, ada.ErrorCode("history", nil), "the first two are still in the room")
+	}
+	slices.Sort(delays)
+	t.Logf("from the request to another node's user: median %v, longest %v", delays[len(delays)/2], slices.Max(delays))
+}
+
 // One call is ringing and two are accepted.
 func TestCallsEndAfterNodeLossAndGracePeriod(t *testing.T) {
 	t.Parallel()

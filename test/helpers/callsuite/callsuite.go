@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"hubbub/api/identity"
 	"hubbub/service/voice/call"
 	"hubbub/test/helpers/clock"
 )
@@ -29,6 +30,7 @@ func Run(t *testing.T, open func(t *testing.T, limits call.Limits, now func() ti
 	for name, test := range map[string]func(m *calls){
 		"transition between states":   callsTransition,
 		"survive a round trip":        callsRoundTrip,
+		"keep invitation and growth":  callsKeepInvitationAndGrowth,
 		"are placed once":             callsArePlacedOnce,
 		"go offline once":             callsGoOfflineOnce,
 		"make users busy":             callsKeepBusy,
@@ -137,6 +139,20 @@ func callsTransition(m *calls) {
 	m.wantOf("ben")
 	_, _, err := m.Transition(m.t.Context(), m.make("x", "ana", "ben"), call.Missed)
 	require.ErrorIs(m.t, err, call.ErrNoCall)
+}
+
+func callsKeepInvitationAndGrowth(m *calls) {
+	ring := m.make("1", "ada", "ben")
+	ring.Invitation = &call.Invitation{Title: "茶", People: []identity.User{{ID: "ada", Name: "Ada"}}, Participants: 1}
+	require.NoError(m.t, m.Create(m.t.Context(), ring))
+	require.Equal(m.t, ring.Invitation, m.move(ring, call.Ended).Invitation)
+
+	accepted := m.move(m.ring("2", "ada", "ben"), call.Accepted)
+	accepted.Grown = true
+	require.True(m.t, m.move(accepted, call.Ended).Grown)
+	stored, err := m.Get(m.t.Context(), "2")
+	require.NoError(m.t, err)
+	require.True(m.t, stored.Grown)
 }
 
 func callsRoundTrip(m *calls) {

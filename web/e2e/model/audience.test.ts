@@ -50,6 +50,7 @@ test.each<[keyof SearchResult["counts"], ActionName[], ActionName[]]>([
   ],
   ["listeners", ["changeRole"], ["call", "answer", "hangUp", "mute", "camera", "share"]],
   ["endedWhileAnswered", ["hangUpWhileAnswered"], ["call", "answer", "hangUp", "leave"]],
+  ["groupCalls", ["growCall"], ["ring", "acceptRing", "call", "answer", "hangUp", "mute", "camera", "closeClient"]],
   ["heardOverWebSocket", ["firewall", "mute"], ["whisper", "endWhisper", "pushToTalk", "call", "answer", "camera"]],
 ])("also with %s", async (count, kept, others) => {
   const actions = [...kept, ...others, ...DISTURBANCES];
@@ -78,7 +79,7 @@ test.runIf(process.env["MODEL_MUTANTS"]).each<[string, Mutation[], ActionName[],
   ],
   [
     "an idle tab that takes over a call",
-    [{ file: "current-room.ts", text: "const options = key", by: "given.takeOver = true; const options = key" }],
+    [{ file: "current-room.ts", text: "const options = {", by: "given.takeOver = true; const options = {" }],
     ["call", "answer", "hangUp"],
     /neither placed nor answered/,
   ],

@@ -13,6 +13,8 @@ export interface Screen {
   /** The page says that it has turned the user's devices off after an absence. */
   readonly afterAbsence: boolean;
   readonly ringing: "incoming" | "outgoing" | undefined;
+  /** A ring or a proposal to add somebody waits for the user's answer. */
+  readonly rung?: boolean;
   /** The application has closed its client. */
   readonly closed: boolean;
   /** `Publishing.audience` of the library. */
@@ -33,6 +35,10 @@ export interface Page {
   call(user: string, withCamera: boolean): void;
   answer(withCamera: boolean): void;
   hangUp(): void;
+  /** Rings a user into the room or call. */
+  ring?(user: string): void;
+  /** Joins the room of a ring, or approves a proposal. */
+  acceptRing?(): void;
   toggleMute(): void;
   toggleDeafen(): void;
   pushToTalk(held: boolean): void;

@@ -20,6 +20,7 @@ const NO_COUNTS = {
   checks: 0,
   heard: 0,
   calls: 0,
+  groupCalls: 0,
   whispers: 0,
   messages: 0,
   listeners: 0,
@@ -70,6 +71,8 @@ export async function search(server: Server, script: Script, options: SearchOpti
       for (const tab of heard) heardKinds.add(tab.options.kind);
       counts.listeners += world.tabs.filter(({ page }) => page.screen().isListener).length;
       counts.calls += world.tabs.filter(({ page }) => page.screen().room?.startsWith("call:")).length;
+      const screens = world.tabs.map(({ page }) => page.screen());
+      counts.groupCalls += screens.filter(({ room, names }) => room?.startsWith("call:") && names.length > 1).length;
       counts.whispers += world.tabs.filter(({ page }) => page.screen().whisperTo?.length).length;
       return violations;
     }

@@ -27,6 +27,7 @@ const inVoice = ({ room }: Screen) => room !== undefined;
 const inRoom = ({ room }: Screen) => room !== undefined && !room.startsWith("call:");
 const isEmbedded = (_: Screen, tab: Tab) => tab.options.kind !== "app";
 const takesCalls = (_: Screen, tab: Tab) => tab.options.kind !== "element";
+const takesRings = (_: Screen, tab: Tab) => tab.page.ring !== undefined;
 
 function call(tab: Tab, user: string, withCamera: boolean, world: World): void {
   tab.tookCall = true;
@@ -39,6 +40,21 @@ function answer(tab: Tab, withCamera: boolean, world: World): void {
   tab.overslept = false;
   world.onlyListened.delete(tab.device.user);
   tab.page.answer(withCamera);
+}
+
+/** Rings somebody who is not with the user, if there is such a one, and returns them. */
+function ring(tab: Tab, choice: number, world: World): string {
+  const absent = world.users.filter((user) => user !== tab.device.user && !tab.page.screen().names.includes(user));
+  const user = absent.length > 0 ? pick(absent, choice) : otherUser(tab, choice, world);
+  tab.page.ring?.(user);
+  return user;
+}
+
+function acceptRing(tab: Tab, world: World): void {
+  tab.tookCall = true;
+  tab.overslept = false;
+  world.onlyListened.delete(tab.device.user);
+  tab.page.acceptRing?.();
 }
 
 const ACTIONS = {
@@ -87,6 +103,31 @@ const ACTIONS = {
       if (after >= 0) tab.page.hangUp();
       world.endedWhileAnswered++;
       return `${callee.name}, ${after} ms after the answer`;
+    },
+  },
+  ring: { weight: 3, when: (screen, tab) => inVoice(screen) && takesRings(screen, tab), run: ring },
+  acceptRing: { weight: 10, when: ({ rung }) => rung === true, run: (tab, _, world) => acceptRing(tab, world) },
+  /** The five steps from a call to its third person, which rarely follow each other by chance. */
+  growCall: {
+    weight: 2,
+    when: takesRings,
+    run: async (tab, choice, world) => {
+      const inSomeTab = async (applies: (screen: Screen) => boolean, act: (found: Tab) => void) => {
+        await world.quiet();
+        const able = world.tabs.filter(({ device, page }) => !device.asleep && page.ring && applies(page.screen()));
+        if (able.length > 0) act(pick(able, choice));
+      };
+      const isRung = ({ rung }: Screen) => rung === true;
+      call(tab, otherUser(tab, choice, world), choice % 4 === 0, world);
+      await inSomeTab(
+        ({ ringing }) => ringing === "incoming",
+        (callee) => answer(callee, false, world),
+      );
+      await world.quiet();
+      const added = ring(tab, choice, world);
+      await inSomeTab(isRung, (party) => acceptRing(party, world));
+      await inSomeTab(isRung, (third) => acceptRing(third, world));
+      return `with ${otherUser(tab, choice, world)}, and ${added}`;
     },
   },
   hangUp: { weight: 2, when: (screen) => !!screen.ringing || inVoice(screen), run: ({ page }) => page.hangUp() },

@@ -4,6 +4,7 @@ import { Submission } from "../../src/chat/submission.svelte";
 import type { EmojiCatalog } from "../../src/emoji/catalog.svelte";
 import { App } from "../../src/state/app.svelte";
 import { BotCommands } from "../../src/state/room/bot-commands.svelte";
+import { Rings } from "../../src/state/room/rings.svelte";
 import type { Session } from "../../src/state/room/session.svelte";
 import { parseWhisper } from "../../src/text/whisper-command";
 import { audienceOf } from "./room-page";
@@ -14,8 +15,10 @@ export function openApp(token: string): Page {
   const { calls, connection, navigation, page, rooms } = app;
   page.preferences.reachable = true;
   page.preferences.sounds = false;
+  const rings = new Rings(app);
   $effect.root(() => {
     app.start();
+    rings.follow();
     // As the lobby does for a user who takes calls.
     $effect(() => {
       const { kind } = navigation.place;
@@ -50,6 +53,7 @@ export function openApp(token: string): Page {
         whisperTo: session?.whispers.held && session.whispers.audience.map(({ id }) => id),
         afterAbsence: session?.voice.afterAbsence ?? false,
         ringing: calls.incoming.length > 0 ? "incoming" : calls.outgoing ? "outgoing" : undefined,
+        rung: Boolean(rings.proposal ?? rings.incoming),
         closed: false,
         audience: audienceOf((connection.client as Client | null)?.room),
       };
@@ -63,6 +67,11 @@ export function openApp(token: string): Page {
     call: (id, withCamera) => void calls.place({ id, name: id }, withCamera ? "video" : "audio"),
     answer: (withCamera) => void (calls.incoming[0] && calls.accept(calls.incoming[0], withCamera)),
     hangUp: () => (calls.current ? calls.hangUp() : calls.cancel()),
+    ring: (user) => void connection.client?.rings?.send(user).catch(() => {}),
+    acceptRing() {
+      if (rings.proposal) void rings.approve(rings.proposal);
+      else if (rings.incoming) void rings.join(rings.incoming);
+    },
     toggleMute: () => void navigation.session?.voice.toggleMuted(),
     toggleDeafen: () => navigation.session?.voice.toggleDeafened(),
     pushToTalk: (held) => (held ? navigation.session?.voice.pushStart() : navigation.session?.voice.pushRelease()),

@@ -19,17 +19,18 @@ function useHooks() {
     },
     ...{ participants: Hubbub.useParticipants(), calls: Hubbub.useCalls(), chat: Hubbub.useChat() },
     ...{ microphone: Hubbub.useMicrophone(), camera: Hubbub.useCamera(), share: Hubbub.useScreenShare() },
-    ...{ whispers: Hubbub.useVoiceWhispers(), message: Hubbub.useSendWhisper() },
+    ...{ whispers: Hubbub.useVoiceWhispers(), message: Hubbub.useSendWhisper(), rings: Hubbub.useRings() },
   };
 }
 
-/** What the last render has shown. A room counts only if `useRoom` or `useCalls` reports it. */
+/** What the last render has shown. A room counts only if `useRoom`, `useCalls` or `useRings` reports it. */
 function rendered(hooks: ReturnType<typeof useHooks>): Screen {
-  const { seat, current, self, participants, calls, whispers } = hooks;
-  const room = seat.room ?? (calls.active?.room === current?.name ? current : undefined);
+  const { seat, current, self, participants, calls, whispers, rings } = hooks;
+  const room = seat.room ?? rings.room ?? (calls.active?.room === current?.name ? current : undefined);
   const outgoing = calls.active?.state === "ringing" ? "outgoing" : undefined;
   const ringing = calls.incoming.length > 0 ? "incoming" : outgoing;
-  if (!room) return { ...screenOf(undefined), ringing };
+  const rung = rings.incoming.length > 0 || (rings.proposal !== undefined && rings.proposal.room === room?.name);
+  if (!room) return { ...screenOf(undefined), ringing, rung };
   return {
     ...screenOf(room),
     names: participants.filter(({ id, state }) => id !== self?.id && state === "active").map(({ user }) => user),
@@ -39,6 +40,7 @@ function rendered(hooks: ReturnType<typeof useHooks>): Screen {
     screen: hooks.share.enabled,
     whisperTo: whispers.held ? ids(whispers.audience) : undefined,
     ringing,
+    rung,
   };
 }
 
@@ -64,6 +66,12 @@ export function openReactPage(token: () => Promise<string>): Page {
     call: (user, camera) => void hooks?.calls.call(user, camera ? "video" : "audio", { camera }),
     answer: (camera) => void (hooks?.calls.incoming[0] && hooks.calls.answer(hooks.calls.incoming[0], { camera })),
     hangUp: () => hooks?.calls.hangup(),
+    ring: (user) => void hooks?.rings.ring(user),
+    acceptRing() {
+      const { proposal, incoming = [] } = hooks?.rings ?? {};
+      if (proposal) void hooks?.rings.approve(proposal);
+      else if (incoming[0]) void hooks?.rings.join(incoming[0]);
+    },
     toggleMute: () => void hooks?.microphone.toggle(),
     toggleDeafen: () => hooks?.current?.setDeafened(!hooks.current.deafened),
     pushToTalk: (down) => void hooks?.microphone.setEnabled(down),

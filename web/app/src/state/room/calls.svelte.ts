@@ -195,6 +195,7 @@ export class Calls {
     this.cancel();
     this.#hangUp();
     this.#shelveOutcome();
+    if (!entry.camera) this.#page.camera.close(); // the room's
     const silence = this.#navigation.session?.voice.watchSilence()();
     const call = { id: group.room, media: entry.camera ? "video" : "audio" } as const;
     const request = this.#enter(call, person, { ...silence, ...entry, group });
