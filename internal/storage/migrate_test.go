@@ -239,7 +239,8 @@ func TestUpgradeAddsInviteCodesAndKeepsInvitations(t *testing.T) {
 		require.Equal(t, 1, database.Count(t, db, "grants"))
 		const year = 366 * 24 * 60 * 60 * 1000 // needs more than 32 bits
 		want := codedb.Row{
-			ID: "hash", Unsigned: "a.b", Invitation: "inv_2", Room: "tea", Creator: "ada", TTL: year, Expires: 57 * year,
+			ID: "hash", Unsigned: "a.b", Invitation: "inv_2", Room: "tea", Creator: "ada",
+			TTL: year, Expires: 57 * year,
 		}
 		require.NoError(t, db.Write(t.Context(), func(q storage.Querier) error {
 			return codedb.Insert(t.Context(), q, want, "")

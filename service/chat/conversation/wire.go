@@ -263,7 +263,8 @@ func callOnWire(c *postdb.Call) *callObject {
 		return nil
 	}
 	return &callObject{
-		Media: c.Media, State: c.State, Duration: c.Duration.Milliseconds(), Ring: c.Ring, Room: c.Room, People: c.People,
+		Media: c.Media, State: c.State, Duration: c.Duration.Milliseconds(),
+		Ring: c.Ring, Room: c.Room, People: c.People,
 	}
 }
 

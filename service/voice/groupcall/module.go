@@ -21,6 +21,7 @@ func (s *Service) Module() module.Module {
 		Notifications: []wire.NotificationSpec{noticeCall.Spec()},
 		Hooks: module.Hooks{Joined: func(_ context.Context, who *online.Client, name string, _ bool) {
 			if id, isOfGroupChat := room.GroupChatOf(name); isOfGroupChat {
+				//nolint:contextcheck // it must not delay the session's next request, or end with it
 				s.later(id, "record a join of a group call", func(ctx context.Context) error {
 					return s.joined(ctx, who, id)
 				})

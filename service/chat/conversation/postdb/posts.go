@@ -122,7 +122,8 @@ func (p *Post) setDetails(text string) error {
 	}
 	if c := d.Call; c != nil {
 		p.Kind = KindCall
-		p.Call = &Call{c.Media, c.State, time.Duration(c.Duration) * time.Millisecond, c.Ring, c.Room, c.Start, c.People}
+		duration := time.Duration(c.Duration) * time.Millisecond
+		p.Call = &Call{c.Media, c.State, duration, c.Ring, c.Room, c.Start, c.People}
 	}
 	return nil
 }
