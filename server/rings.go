@@ -66,15 +66,15 @@ func newRings(b *base, users userArea, calls *call.Calls, rooms voiceRooms, chat
 }
 
 // admitToCall implements [signaling.Features.AdmitToCall].
-func (area ringArea) admitToCall(ctx context.Context, who *online.Client, name string, takeOver bool) error {
+func (area ringArea) admitToCall(ctx context.Context, who *online.Client, name string, how signaling.CallJoin) error {
 	conversation, isOfGroupChat := room.GroupChatOf(name)
 	switch {
 	case !isOfGroupChat:
-		return area.rings.AdmitToCall(ctx, who, name, takeOver)
+		return area.rings.AdmitToCall(ctx, who, name, how.TakeOver)
 	case area.groupCalls == nil:
 		return wire.NotFound("no such call")
 	}
-	return area.groupCalls.Admit(ctx, who, conversation)
+	return area.groupCalls.Admit(ctx, who, conversation, how.Rejoin)
 }
 
 // identityOf implements [call.RingConfig.Account].
@@ -110,7 +110,8 @@ func (rooms voiceRooms) Admit(ctx context.Context, who caller.Viewer, name strin
 	if err := rooms.catalog.Admit(name, who.Identity, who.Network); err != nil {
 		return err
 	}
-	if _, err := rooms.live.Preview(ctx, name, rooms.sessions.JoinRequest(name, who.Identity, who.Network)); err != nil {
+	join := rooms.sessions.JoinRequest(name, who.Identity, who.Network)
+	if _, err := rooms.live.Preview(ctx, name, join); err != nil {
 		return objects.ErrorOf(err)
 	}
 	return nil

@@ -25,7 +25,7 @@ type Features struct {
 	Greeter Greeter
 	// AdmitToCall returns a protocol error unless a session may join the room of a call. It may wait for the call store
 	// and for other nodes.
-	AdmitToCall func(ctx context.Context, c *online.Client, room string, takeOver bool) error
+	AdmitToCall func(ctx context.Context, c *online.Client, room string, how CallJoin) error
 	Access      caller.Guard
 	Invitations Invitations
 	InviteCodes InviteCodes
@@ -38,6 +38,14 @@ type Features struct {
 	StoredName func(ctx context.Context, user string) (string, error)
 	// Erasing is called on every node before the sessions of a token user end for erasure. It must not block. Optional.
 	Erasing func(user string)
+}
+
+// CallJoin is how a session asks for the room of a call.
+type CallJoin struct {
+	// TakeOver moves the call from another session of the user.
+	TakeOver bool
+	// Rejoin is set if the client returns without the user's doing.
+	Rejoin bool
 }
 
 // Invitations knows what has become of invitations since they were signed. Its methods do not block.

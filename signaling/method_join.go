@@ -46,7 +46,7 @@ func join(ctx context.Context, c *request, in joinParams) (any, error) {
 		return nil, err
 	}
 	s := c.session
-	err := c.mayJoin(ctx, name, in.TakeOver)
+	err := c.mayJoin(ctx, name, CallJoin{TakeOver: in.TakeOver, Rejoin: in.Claim != 0})
 	if err == nil {
 		if err := c.checkEncryption(in); err != nil {
 			return nil, err
@@ -86,9 +86,9 @@ func (c *request) enter(ctx context.Context, name string, j live.JoinRequest) er
 
 // mayJoin returns an error unless the session may join a room: a call's room admits its two parties, and others depend
 // on the grants.
-func (c *request) mayJoin(ctx context.Context, name string, takeOver bool) error {
+func (c *request) mayJoin(ctx context.Context, name string, how CallJoin) error {
 	if room.IsCall(name) {
-		return c.server.features.AdmitToCall(ctx, c.session.client, name, takeOver)
+		return c.server.features.AdmitToCall(ctx, c.session.client, name, how)
 	}
 	s := c.session
 	if !s.Grants.MayEnter(name) {

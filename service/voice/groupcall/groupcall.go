@@ -6,6 +6,7 @@ import (
 	"context"
 	"log/slog"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"hubbub/api/caller"
@@ -108,8 +109,18 @@ func (s *Service) ChatOf(ctx context.Context, id, user string) (conversation.Gro
 	return chat, err
 }
 
-// Admit returns an error unless a session may join the room of a group chat.
-func (s *Service) Admit(ctx context.Context, who *online.Client, id string) error {
+type rejoinKey struct{}
+
+// isRejoining tells whether a session's latest join of a group chat's room was without the user's doing.
+func isRejoining(who *online.Client) *atomic.Bool {
+	flag, _ := who.Attached(rejoinKey{}, func() any { return new(atomic.Bool) }).(*atomic.Bool)
+	return flag
+}
+
+// Admit returns an error unless a session may join the room of a group chat. A rejoin, such as after a restart, may find
+// the room empty, and rings nobody.
+func (s *Service) Admit(ctx context.Context, who *online.Client, id string, rejoin bool) error {
+	isRejoining(who).Store(rejoin)
 	inside, err := s.cfg.Rooms.Participants(ctx, room.OfGroupChat(id))
 	if err != nil {
 		return err
@@ -170,7 +181,7 @@ func (s *Service) joined(ctx context.Context, who *online.Client, id string) err
 		return err
 	}
 	isNew, err := s.cfg.Chats.RecordJoin(ctx, id, start, inside[0].ID, who.User)
-	if isNew {
+	if isNew && !isRejoining(who).Load() {
 		s.cfg.Rings.RingAll(viewerOf(who), name, chat.Name, inside, chat.Unmuted)
 	}
 	return err

@@ -101,6 +101,23 @@ func TestFirstToJoinAGroupChatsCallRingsTheOthers(t *testing.T) {
 	})
 }
 
+func TestRejoinOfAnEmptyGroupCallRingsNobody(t *testing.T) {
+	inprocess.Test(t, scenario.TokensOnly, func(t *testing.T, s *inprocess.Server) {
+		ada, ben := s.Reader(t, "ada"), s.Reader(t, "ben")
+		s.Reader(t, "cem")
+		_, room := openGroupChat(ada, "ben", "cem")
+
+		ada.MustCall("join", object{"room": room, "claim": time.Now().UnixMicro()}, nil)
+		wantInCall(ben, "ada")
+		require.Empty(t, testclient.Received[ringEvent](ben, "ring"))
+
+		ada.MustLeaveRoom()
+		wantInCall(ben)
+		ada.In(room)
+		wantRungInto(ben, room)
+	})
+}
+
 func TestFormerMemberLeavesTheGroupChatsCall(t *testing.T) {
 	withTwoNodes(t, func(t *testing.T, a, b *inprocess.Server) {
 		ada, ben, cem, dee := a.Reader(t, "ada"), b.Reader(t, "ben"), b.Reader(t, "cem"), b.Reader(t, "dee")

@@ -46,6 +46,8 @@ export interface SuspendedCall extends Suspended {
   readonly with?: { readonly person: User; readonly media: CallMedia };
   /** Set in a group call. */
   readonly group?: { readonly room: string; readonly conversation?: string | undefined };
+  /** `Room.claim` of a group call, so that the return rings nobody. */
+  readonly claim?: number | undefined;
   /** Call start in Unix milliseconds. */
   readonly since: number;
   /** The room to go back to afterwards. */

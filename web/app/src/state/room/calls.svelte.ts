@@ -53,6 +53,7 @@ interface JoinState {
   /** The call is this tab's, even if its session has not outlasted the reload. */
   readonly takeOver?: boolean;
   readonly group?: GroupCallPlace;
+  readonly claim?: number | undefined;
 }
 
 const newCall: EncryptionMemory = { offered: false, encrypted: false, consented: false };
@@ -200,7 +201,7 @@ export class Calls {
     const call = { id: group.room, media: entry.camera ? "video" : "audio" } as const;
     const request = this.#enter(call, person, { ...silence, ...entry, group });
     const title = () => this.#page.language.t.call.group;
-    const { seat } = voice.join(group.room, { ...request, groupCall: true, title });
+    const { seat } = voice.join(group.room, { ...request, groupCall: true, title, claim: entry.claim });
     this.#followGroup(seat, person, call.media);
     await seat.entered();
   }
@@ -247,6 +248,7 @@ export class Calls {
     const { session, groupCall: group } = this.#navigation;
     // A microphone that only a held key keeps open must come back muted.
     const [muted, camera] = [session ? !session.voice.talks : false, session?.video.camera != null];
+    const claim = this.#connection.client?.voice.room?.claim;
     const resume = this.#connection.client?.suspend();
     if (resume === undefined) return;
     const { id, person, media, since, back } = current;
@@ -254,7 +256,7 @@ export class Calls {
     suspendedCall.save({
       call: id,
       with: { person, media },
-      ...(group && { group }),
+      ...(group && { group, claim }),
       resume,
       name: this.#page.name,
       since,
