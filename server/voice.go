@@ -134,6 +134,7 @@ func callRecord(c call.Call, duration time.Duration) conversation.Call {
 		Media:    c.Media,
 		State:    string(c.State),
 		Duration: duration,
+		Grown:    c.Grown,
 		Ring:     c.Invitation != nil,
 	}
 	if record.Ring && !room.IsCall(c.Room) {

@@ -214,6 +214,8 @@ type CallEnd struct {
 	State string `json:"state"`
 	// The call's duration in milliseconds.
 	Duration int64 `json:"duration"`
+	// It went on as a group call, which `duration` does not include.
+	Grown bool `json:"grown"`
 	// It was a ring, and `ended` means that it was accepted.
 	Ring bool `json:"ring"`
 	// The room that a ring has invited to. Absent for a group call.

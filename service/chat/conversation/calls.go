@@ -22,6 +22,7 @@ type Call struct {
 	Media    string
 	State    string
 	Duration time.Duration // since it was accepted, if known
+	Grown    bool          // it went on as a group call
 	Ring     bool          // it was an invitation to a room or a group call
 	Room     string        // of a ring, unless that is a group call
 }
@@ -46,7 +47,9 @@ func (s *Service) recordCall(c Call, onlyIfKnown bool) {
 		p.draft = postdb.Draft{
 			From: person.Person{ID: c.From.ID, Name: c.From.Name, Guest: strings.HasPrefix(c.From.ID, guestPrefix)},
 			Kind: postdb.KindCall, Nonce: "\x01" + c.ID, Time: time.Now(), Tag: p,
-			Call: &postdb.Call{Media: c.Media, State: c.State, Duration: c.Duration, Ring: c.Ring, Room: c.Room},
+			Call: &postdb.Call{
+				Media: c.Media, State: c.State, Duration: c.Duration, Grown: c.Grown, Ring: c.Ring, Room: c.Room,
+			},
 		}
 		if onlyIfKnown {
 			if _, known, err := s.lookUp(ctx, c.To); err == nil && !known {

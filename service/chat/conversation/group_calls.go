@@ -97,6 +97,29 @@ func (s *Service) postGroupCall(
 	return record, !repeated, err
 }
 
+// ResumeCall continues the record of a group chat's call that has not ended, when its room has opened again at start.
+// Without such a record, it does nothing.
+func (s *Service) ResumeCall(ctx context.Context, conversation string, start int64) error {
+	chat, err := s.group(ctx, conversation)
+	if err != nil {
+		return err
+	}
+	record, err := s.store.LastGroupCall(ctx, chat.ID, time.Time{})
+	if errors.Is(err, postdb.ErrNotFound) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	return s.reviseCall(ctx, chat, record, func(call *postdb.Call) (changed bool) {
+		if call.Duration != 0 || call.Start == start {
+			return false
+		}
+		call.Start = start
+		return true
+	})
+}
+
 // RecordEnd notes that everybody had left a group chat's call at some time. It is idempotent.
 func (s *Service) RecordEnd(ctx context.Context, conversation string, at time.Time) error {
 	chat, err := s.group(ctx, conversation)
@@ -111,7 +134,7 @@ func (s *Service) RecordEnd(ctx context.Context, conversation string, at time.Ti
 		if call.Duration != 0 {
 			return false
 		}
-		call.Duration = max(at.Sub(time.UnixMilli(call.Start)), time.Millisecond)
+		call.Duration = max(at.Sub(record.Time), time.Millisecond)
 		return true
 	})
 }

@@ -86,6 +86,8 @@ type callObject struct {
 	State string `json:"state" enum:"missed,declined,cancelled,ended"`
 	// The call's duration in milliseconds.
 	Duration int64 `json:"duration,omitempty"`
+	// It went on as a group call, which `duration` does not include.
+	Grown bool `json:"grown,omitempty"`
 	// It was a ring, and `ended` means that it was accepted.
 	Ring bool `json:"ring,omitempty"`
 	// The room that a ring has invited to. Absent for a group call.
@@ -264,7 +266,7 @@ func callOnWire(c *postdb.Call) *callObject {
 	}
 	return &callObject{
 		Media: c.Media, State: c.State, Duration: c.Duration.Milliseconds(),
-		Ring: c.Ring, Room: c.Room, People: c.People,
+		Grown: c.Grown, Ring: c.Ring, Room: c.Room, People: c.People,
 	}
 }
 

@@ -37,6 +37,8 @@ type Chats interface {
 	GroupChatsOf(ctx context.Context, user string) ([]string, error)
 	// RecordJoin notes a participant of the call that began at start. Only the first note of a call returns true.
 	RecordJoin(ctx context.Context, id string, start int64, starter, user string) (posted bool, _ error)
+	// ResumeCall continues the record of a call that has not ended, when its room has opened again at start.
+	ResumeCall(ctx context.Context, id string, start int64) error
 	// RecordEnd notes that everybody had left at some time.
 	RecordEnd(ctx context.Context, id string, at time.Time) error
 }
@@ -180,8 +182,14 @@ func (s *Service) joined(ctx context.Context, who *online.Client, id string) err
 	if err != nil || start == 0 || len(inside) == 0 {
 		return err
 	}
+	rejoin := isRejoining(who).Load()
+	if rejoin {
+		if err := s.cfg.Chats.ResumeCall(ctx, id, start); err != nil {
+			return err
+		}
+	}
 	isNew, err := s.cfg.Chats.RecordJoin(ctx, id, start, inside[0].ID, who.User)
-	if isNew && !isRejoining(who).Load() {
+	if isNew && !rejoin {
 		s.cfg.Rings.RingAll(viewerOf(who), name, chat.Name, inside, chat.Unmuted)
 	}
 	return err

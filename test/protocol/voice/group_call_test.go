@@ -118,6 +118,33 @@ func TestRejoinOfAnEmptyGroupCallRingsNobody(t *testing.T) {
 	})
 }
 
+func TestGroupCallKeepsItsRecordAcrossARestart(t *testing.T) {
+	inprocess.Test(t, scenario.TokensOnly, func(t *testing.T, s *inprocess.Server) {
+		ada, ben := s.Reader(t, "ada"), s.Reader(t, "ben")
+		s.Reader(t, "cem")
+		id, room := openGroupChat(ada, "ben", "cem")
+		ada.In(room)
+		ben.In(room)
+		time.Sleep(time.Minute)
+
+		s = s.Restart(t, scenario.TokensOnly)
+		ben, cem := s.Reader(t, "ben"), s.Reader(t, "cem")
+		ben.MustCall("join", object{"room": room, "claim": time.Now().UnixMicro()}, nil)
+		wantInCall(cem, "ben")
+		cem.In(room)
+		wantInCall(cem, "ben", "cem")
+		ben.MustLeaveRoom()
+		cem.MustLeaveRoom()
+		wantInCall(cem)
+
+		var stored struct{ Posts []struct{ Call callRecord } }
+		cem.MustCall("posts", object{"conversation": id}, &stored)
+		require.Len(t, stored.Posts, 1)
+		require.Equal(t, []string{"ada", "ben", "cem"}, stored.Posts[0].Call.People)
+		require.Greater(t, stored.Posts[0].Call.Duration, 60_000)
+	})
+}
+
 func TestFormerMemberLeavesTheGroupChatsCall(t *testing.T) {
 	withTwoNodes(t, func(t *testing.T, a, b *inprocess.Server) {
 		ada, ben, cem, dee := a.Reader(t, "ada"), b.Reader(t, "ben"), b.Reader(t, "cem"), b.Reader(t, "dee")

@@ -26,7 +26,7 @@ type ringEvent struct{ Ring ring }
 // callRecord is the part of a message that describes a call.
 type callRecord struct {
 	State, Room string
-	Ring        bool
+	Ring, Grown bool
 	People      []string
 	Duration    int
 }
@@ -261,6 +261,18 @@ func TestCallGrowsOnceTheOtherPartyAgrees(t *testing.T) {
 		}
 		dee.MustCall("join", join, &joined)
 		require.Len(t, joined.Room.Participants, 3)
+	})
+}
+
+func TestRecordSaysThatACallHasGrown(t *testing.T) {
+	inprocess.Test(t, scenario.TokensOnly, func(t *testing.T, s *inprocess.Server) {
+		ada, ben := s.Reader(t, "ada"), s.Reader(t, "ben")
+		s.Member(t, "cem", nil)
+		inCall(ada, ben)
+		ben.MustCall("approve_ring", object{"ring": mustRingInto(ada, "cem").ID}, nil)
+		records := recordsOf(ben)
+		require.Len(t, records, 1)
+		require.True(t, records[0].Grown)
 	})
 }
 

@@ -182,10 +182,11 @@ type Call struct {
 	State    string // CallMissed, CallCancelled, "declined" or CallEnded
 	Duration time.Duration
 
-	Ring bool   // an invitation to a room or a group call
-	Room string // of a ring, unless that is a group call
+	Grown bool   // it went on as a group call
+	Ring  bool   // an invitation to a room or a group call
+	Room  string // of a ring, unless that is a group call
 
-	// A group chat's call has its start in Unix milliseconds, and the IDs of those who took part.
+	// Of a group chat's call: when its room opened, in Unix milliseconds, and the IDs of those who took part.
 	Start  int64
 	People []string
 }

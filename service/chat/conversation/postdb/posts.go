@@ -44,6 +44,7 @@ type callDetails struct {
 	State    string `json:"state"`
 	Duration int64  `json:"ms,omitempty"`
 
+	Grown  bool     `json:"grown,omitempty"`
 	Ring   bool     `json:"ring,omitempty"`
 	Room   string   `json:"room,omitempty"`
 	Start  int64    `json:"start,omitempty"`
@@ -69,7 +70,7 @@ func detailsOf(p Post) string {
 		d.Edited = p.Edited.UnixMilli()
 	}
 	if c := p.Call; c != nil {
-		d.Call = &callDetails{c.Media, c.State, c.Duration.Milliseconds(), c.Ring, c.Room, c.Start, c.People}
+		d.Call = &callDetails{c.Media, c.State, c.Duration.Milliseconds(), c.Grown, c.Ring, c.Room, c.Start, c.People}
 	}
 	if p.Removed != nil {
 		d.Removed = &removedDetails{p.Removed.ID, p.Removed.Name}
@@ -123,7 +124,7 @@ func (p *Post) setDetails(text string) error {
 	if c := d.Call; c != nil {
 		p.Kind = KindCall
 		duration := time.Duration(c.Duration) * time.Millisecond
-		p.Call = &Call{c.Media, c.State, duration, c.Ring, c.Room, c.Start, c.People}
+		p.Call = &Call{c.Media, c.State, duration, c.Grown, c.Ring, c.Room, c.Start, c.People}
 	}
 	return nil
 }

@@ -350,6 +350,8 @@ export interface CallRecord {
   readonly state: "missed" | "declined" | "cancelled" | "ended";
   /** The call's duration in milliseconds. */
   readonly duration?: number;
+  /** It went on as a group call, which `duration` does not include. */
+  readonly grown?: true;
   /** It was a ring, and `ended` means that it was accepted. */
   readonly ring?: true;
   /** The room that a ring has invited to. Absent for a group call. */
