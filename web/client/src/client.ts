@@ -142,7 +142,7 @@ export class Client extends Emitter<ClientEvents> {
       this.emit("call", call);
       this.#current.followCall();
     });
-    this.rings = new Rings(request);
+    this.rings = new Rings(request, () => this.room);
     this.groupCalls = new GroupCalls(request, () => this.state === "connected");
     const transports = Transports.of(this.#session);
     this.#current = new CurrentRoom({

@@ -17,13 +17,15 @@ export type RingEvents = {
  */
 export class Rings extends Emitter<RingEvents> {
   readonly #request: RequestFn;
+  readonly #room: () => object | undefined;
   readonly #known = new Map<string, Ring>();
   #ringing: readonly Ring[] = [];
 
   /** @internal */
-  constructor(request: RequestFn) {
+  constructor(request: RequestFn, room: () => object | undefined) {
     super();
     this.#request = request;
+    this.#room = room;
   }
 
   /** The rings from and to the user that have not stopped, oldest first. The array is replaced on each change. */
@@ -33,13 +35,15 @@ export class Rings extends Emitter<RingEvents> {
 
   /**
    * Rings a user, and resolves once their devices ring. In a call between two users, the other party is asked first: that
-   * is a ring with `adds`. Unless they approve it, this rejects with its state in `data.proposal`.
+   * is a ring with `adds`. Unless they approve it, this rejects with its state in `data.proposal`. It also
+   * rejects if the client leaves the room before the ring is sent.
    */
   async send(user: string): Promise<Ring> {
-    const ring = await this.#ring(user);
+    const room = this.#room();
+    const ring = await this.#ring(user, room);
     if (!ring.adds) return ring;
     const { state } = await this.#stopped(ring);
-    if (state === "accepted") return this.#ring(user);
+    if (state === "accepted") return this.#ring(user, room);
     throw new HubbubError(403, "forbidden", "the other party has not agreed", { proposal: state });
   }
 
@@ -76,9 +80,12 @@ export class Rings extends Emitter<RingEvents> {
     for (const ring of listed) this.#record({ ring });
   }
 
-  /** Not retried, because it would ring twice. */
-  async #ring(to: string): Promise<Ring> {
-    return this.#record(await this.#request("ring", { to }, { repeat: false }));
+  /** Not repeated, because it would ring twice. The request names no room, so it must not reach a later one. */
+  async #ring(to: string, room: object | undefined): Promise<Ring> {
+    const check = () => {
+      if (this.#room() !== room) throw new HubbubError(0, "closed", "the room was left");
+    };
+    return this.#record(await this.#request("ring", { to }, { repeat: false, check }));
   }
 
   #stopped(ring: Ring): Promise<Ring> {

@@ -347,6 +347,12 @@ describe("the conversation list", () => {
     expect(unread).toEqual([1, 2, 2, 2]);
   });
 
+  it("counts a group chat's call as unread, like the server", async () => {
+    const { client } = await connected();
+    addPost("", { kind: "call", call: { media: "audio", state: "ended", people: ["u-bob"] } });
+    expect(client.conversations.get("7")?.unread).toBe(1);
+  });
+
   it("emits a mention added by an edit once", async () => {
     const { client } = await connected();
     const emitted: string[] = [];

@@ -64,6 +64,28 @@ describe("rings", () => {
     expect(await sent).toEqual(toCem);
   });
 
+  const limited = (retryAfter: number) => ({
+    error: { code: 429, message: "too fast", data: { reason: "rate_limited", retryAfter } },
+  });
+
+  it("report the limit on rings at once, and are not sent later", async () => {
+    server.answers["ring"] = () => limited(28_000);
+    await expect(client.rings.send("u-cem")).rejects.toMatchObject({ code: 429 });
+    await vi.advanceTimersByTimeAsync(30_000);
+    expect(server.connection.count("ring")).toBe(1);
+  });
+
+  it("do not follow the sender into another room after a short wait", async () => {
+    await client.join("tea", { slots: 0 });
+    server.answers["ring"] = () => limited(1_000);
+    const failure = client.rings.send("u-cem").catch((error: unknown) => error);
+    await settle();
+    await client.join("secret", { slots: 0 });
+    await vi.advanceTimersByTimeAsync(2_000);
+    expect(await failure).toMatchObject({ reason: "closed" });
+    expect(server.connection.count("ring")).toBe(1);
+  });
+
   it.each(["declined", "missed", "cancelled"] as const)("fail if the proposal is %s", async (state) => {
     server.answers["ring"] = () => ({ result: { ring: proposal } });
     const sent = client.rings.send("u-cem");

@@ -6,8 +6,9 @@ const PREVIEW_LENGTH = 200;
 const RESTORE_JUMP = 50_000;
 
 /** A declined call does not count as missed. */
-export function isMissed({ state }: NonNullable<Post["call"]>): boolean {
-  return state === "missed" || state === "cancelled";
+export function isMissed({ state, people }: NonNullable<Post["call"]>): boolean {
+  const isOfGroupChat = people !== undefined; // any member may have missed it
+  return state === "missed" || state === "cancelled" || isOfGroupChat;
 }
 
 export function toPreview({ seq, from, kind, text, files, call, mentionNames }: Post): LatestPost {
