@@ -97,6 +97,19 @@ func (s *Service) postGroupCall(
 	return record, !repeated, err
 }
 
+// HasUnendedCall reports whether a group chat's last call has no recorded end, as after a restart of the server.
+func (s *Service) HasUnendedCall(ctx context.Context, conversation string) (bool, error) {
+	chat, err := s.group(ctx, conversation)
+	if err != nil {
+		return false, err
+	}
+	record, err := s.store.LastGroupCall(ctx, chat.ID, time.Time{})
+	if errors.Is(err, postdb.ErrNotFound) {
+		return false, nil
+	}
+	return err == nil && record.Call.Duration == 0, err
+}
+
 // ResumeCall continues the record of a group chat's call that has not ended, when its room has opened again at start.
 // Without such a record, it does nothing.
 func (s *Service) ResumeCall(ctx context.Context, conversation string, start int64) error {

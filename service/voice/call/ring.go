@@ -175,7 +175,16 @@ func (rs *Rings) place(ctx context.Context, c Call, callee calleeInfo, reply fun
 	reply(RingResult{ringObjectOf(c)})
 	rs.ringing.announce(c)
 	rs.ApplyPrivacy(c.To) // a block may have arrived meanwhile
+	rs.acceptIfJoined(ctx, c)
 	return nil
+}
+
+// acceptIfJoined stops a ring whose recipient has joined the room while it was being placed.
+func (rs *Rings) acceptIfJoined(ctx context.Context, c Call) {
+	inside, _ := rs.cfg.Rooms.Participants(ctx, c.Room) // on failure, it rings
+	if !c.isProposal() && includes(inside, c.To) {
+		rs.stopLater(c, Ended)
+	}
 }
 
 // RingAll rings users into the sender's room, which they may enter. It skips those who cannot be rung, and does not

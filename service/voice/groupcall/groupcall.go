@@ -37,6 +37,8 @@ type Chats interface {
 	GroupChatsOf(ctx context.Context, user string) ([]string, error)
 	// RecordJoin notes a participant of the call that began at start. Only the first note of a call returns true.
 	RecordJoin(ctx context.Context, id string, start int64, starter, user string) (posted bool, _ error)
+	// HasUnendedCall reports whether the last call has no recorded end.
+	HasUnendedCall(ctx context.Context, id string) (bool, error)
 	// ResumeCall continues the record of a call that has not ended, when its room has opened again at start.
 	ResumeCall(ctx context.Context, id string, start int64) error
 	// RecordEnd notes that everybody had left at some time.
@@ -119,8 +121,8 @@ func isRejoining(who *online.Client) *atomic.Bool {
 	return flag
 }
 
-// Admit returns an error unless a session may join the room of a group chat. A rejoin, such as after a restart, may find
-// the room empty, and rings nobody.
+// Admit returns an error unless a session may join the room of a group chat. A rejoin starts no call, but continues
+// one that a restart has interrupted.
 func (s *Service) Admit(ctx context.Context, who *online.Client, id string, rejoin bool) error {
 	isRejoining(who).Store(rejoin)
 	inside, err := s.cfg.Rooms.Participants(ctx, room.OfGroupChat(id))
@@ -133,7 +135,18 @@ func (s *Service) Admit(ctx context.Context, who *online.Client, id string, rejo
 	if _, err := s.ChatOf(ctx, id, who.User); err != nil || len(inside) > 0 {
 		return err
 	}
+	if rejoin {
+		return s.mayResume(ctx, id)
+	}
 	return s.mayStart(who)
+}
+
+func (s *Service) mayResume(ctx context.Context, id string) error {
+	wasInterrupted, err := s.cfg.Chats.HasUnendedCall(ctx, id)
+	if err == nil && !wasInterrupted {
+		return wire.NotFound("the call has ended")
+	}
+	return err
 }
 
 func (s *Service) mayStart(who *online.Client) error {

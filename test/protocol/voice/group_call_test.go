@@ -2,6 +2,7 @@ package voice
 
 import (
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -101,20 +102,39 @@ func TestFirstToJoinAGroupChatsCallRingsTheOthers(t *testing.T) {
 	})
 }
 
-func TestRejoinOfAnEmptyGroupCallRingsNobody(t *testing.T) {
+func TestMembersWhoCallTogetherDoNotKeepRingingEachOther(t *testing.T) {
+	withTwoNodes(t, func(t *testing.T, a, b *inprocess.Server) {
+		ada, ben := a.Reader(t, "ada"), b.Reader(t, "ben")
+		a.Reader(t, "cem")
+		_, room := openGroupChat(ada, "ben", "cem")
+		var joins sync.WaitGroup
+		for _, p := range []*person{ada, ben} {
+			joins.Go(func() { p.In(room) })
+		}
+		joins.Wait()
+		time.Sleep(time.Minute)
+		for _, e := range testclient.Received[ringEvent](ada, "ring") {
+			require.False(t, e.Ring.To.ID != "cem" && e.Ring.State == "missed", "%+v", e.Ring)
+		}
+	})
+}
+
+func TestRejoinStartsNoGroupCall(t *testing.T) {
 	inprocess.Test(t, scenario.TokensOnly, func(t *testing.T, s *inprocess.Server) {
 		ada, ben := s.Reader(t, "ada"), s.Reader(t, "ben")
 		s.Reader(t, "cem")
 		_, room := openGroupChat(ada, "ben", "cem")
 
-		ada.MustCall("join", object{"room": room, "claim": time.Now().UnixMicro()}, nil)
-		wantInCall(ben, "ada")
-		require.Empty(t, testclient.Received[ringEvent](ben, "ring"))
+		rejoin := object{"room": room, "claim": time.Now().UnixMicro()}
+		require.Equal(t, 404, ada.ErrorCode("join", rejoin))
 
-		ada.MustLeaveRoom()
-		wantInCall(ben)
 		ada.In(room)
-		wantRungInto(ben, room)
+		wantInCall(ben, "ada")
+		ben.MustCall("join", rejoin, nil)
+		ada.MustLeaveRoom()
+		ben.MustLeaveRoom()
+		wantInCall(ben)
+		require.Equal(t, 404, ada.ErrorCode("join", rejoin))
 	})
 }
 
@@ -131,6 +151,7 @@ func TestGroupCallKeepsItsRecordAcrossARestart(t *testing.T) {
 		ben, cem := s.Reader(t, "ben"), s.Reader(t, "cem")
 		ben.MustCall("join", object{"room": room, "claim": time.Now().UnixMicro()}, nil)
 		wantInCall(cem, "ben")
+		require.Empty(t, testclient.Received[ringEvent](cem, "ring"))
 		cem.In(room)
 		wantInCall(cem, "ben", "cem")
 		ben.MustLeaveRoom()
