@@ -62,6 +62,8 @@ test("a token is taken from the link and kept in the tab", () => {
   expect(takeToken(at(""), tab)).toBe("a.b.c");
   expect(takeToken(at("#elsewhere"), storage())).toBeUndefined();
   expect([takeToken(at("#token="), tab), takeToken(at(""), tab)]).toEqual([undefined, undefined]);
+  const code = "abcdefghijkLMNOPQRSTUVW";
+  for (const end of [".", ").", "。"]) expect(takeToken(at(`#token=${code}${end}`), tab)).toBe(code);
 });
 
 test("another user's token, or an empty one, changes the user", () => {

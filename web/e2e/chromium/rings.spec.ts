@@ -76,13 +76,21 @@ test("a group chat's call rings its members, admits latecomers, and loses a remo
   await ada.get("conversation-call").click();
   await expect(ben.get("incoming-ring")).toContainText("Group call in Hikers");
   await ben.get("ring-join").click();
+  await expect(cleo.get("ring-company")).toHaveText("With Ada and Ben");
   await cleo.get("ring-decline").click();
   await expectToHearEachOther(ada, ben);
 
+  await expect(cleo.page).toHaveTitle(/^\(1\)/);
+  await expect(ben.page).not.toHaveTitle(/^\(1\)/);
+  await cleo.page.setViewportSize(WIDE);
+  await cleo.get("mute-before").first().click();
+  await cleo.page.setViewportSize(PHONE);
   await cleo.page.goto(`${server.url}/c/${conversation.id}`);
   await expect(cleo.get("group-call-bar")).toContainText("Ada and Ben");
   await cleo.get("group-call-join").click();
   await expectToHear(cleo, [ada.tone, ben.tone]);
+  await expectToHear(ada, [ben.tone]);
+  await cleo.use("mute");
   await expect(cleo.get("encryption")).toHaveAttribute("data-state", "on");
   expect(await violations(cleo.page)).toEqual([]);
   await ada.use("camera");
@@ -92,9 +100,20 @@ test("a group chat's call rings its members, admits latecomers, and loses a remo
   await ben.page.reload();
   await expectToHear(ben, [ada.tone, cleo.tone]);
 
-  await ask(ada.page, [["change_conversation", { conversation: conversation.id, remove: [users[1]] }]]);
-  await cleo.expectOutcome("groupEnded");
+  await ada.get("conversation-menu").click();
+  await ada.page.getByRole("button", { name: /Remove Cleo/ }).click();
+  await ada.page.getByRole("dialog").getByRole("button", { name: "Remove" }).click();
+  await cleo.expectOutcome("groupRemoved");
   await expectToHear(ada, [ben.tone]);
+
+  const [{ conversation: direct }] = (await ask(cleo.page, [["open_conversation", { user: users[0] }]])) as [
+    { conversation: { id: string } },
+  ];
+  await cleo.page.goto(`${server.url}/c/${direct.id}`);
+  await cleo.get("conversation-call").click();
+  await expect(ben.get("call-leaves-group")).toBeVisible();
+  await ben.get("call-decline").click();
+
   await ada.use("hang-up");
   await expect(ada.get("group-call-bar")).toContainText("Ben");
   await ben.use("hang-up");

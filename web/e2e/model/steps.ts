@@ -53,6 +53,8 @@ function ring(tab: Tab, choice: number, world: World): string {
 function acceptRing(tab: Tab, world: World): void {
   tab.tookCall = true;
   tab.overslept = false;
+  // The app enters a group call like a room, so a mute by anybody carries over.
+  tab.mayBeMuted ||= tab.options.kind === "app";
   world.onlyListened.delete(tab.device.user);
   tab.page.acceptRing?.();
 }

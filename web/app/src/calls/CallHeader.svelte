@@ -13,6 +13,7 @@
   import type { FullScreen } from "../video/fullscreen.svelte";
   import AddPeople from "../ringing/AddPeople.svelte";
   import ConnectionButton from "./ConnectionButton.svelte";
+  import { groupChatName } from "./group-chat-name";
   import { duration } from "../text/duration";
 
   interface Props {
@@ -23,8 +24,9 @@
     hasVideo: boolean;
     fullScreen: FullScreen;
     onback?: (() => void) | undefined;
+    onoptions?: ((anchor: HTMLElement) => void) | undefined;
   }
-  let { current, chat, other, hasVideo, fullScreen, onback }: Props = $props();
+  let { current, chat, other, hasVideo, fullScreen, onback, onoptions }: Props = $props();
   const { language } = usePage();
   const users = usePeople();
   const video = $derived.by(useOptionalRoomPart("video"));
@@ -35,8 +37,7 @@
   const isGroup = $derived(navigation.groupCall !== undefined);
   const title = $derived.by(() => {
     if (!isGroup) return users.label(current.person);
-    const groupChat = home.conversations.find(({ id }) => id === current.group?.conversation);
-    return groupChat ? home.nameOf(groupChat) : t.call.group;
+    return groupChatName(home, current.group?.conversation) ?? t.call.group;
   });
   const mayAdd = $derived(video !== undefined && connection.client?.rings !== undefined && connection.may("call"));
   const isVideoCall = $derived(current.media === "video" || hasVideo || Boolean(video?.camera));
@@ -98,6 +99,9 @@
         "",
         (event) => (adding = event.currentTarget),
       )}
+    {/if}
+    {#if onoptions}
+      {@render tool("conversation-menu", "more", t.home.options, "", (event) => onoptions(event.currentTarget))}
     {/if}
     {#if video?.mayFlip}{@render tool("camera-switch", "flip", t.video.flip, "", () => video.flip())}{/if}
     {#if fullScreen.supported && (hasVideo || fullScreen.on)}

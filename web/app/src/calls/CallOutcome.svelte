@@ -15,7 +15,7 @@
   const navigation = useNavigation();
   const rooms = useRooms();
   const t = $derived(language.t.call);
-  const isOfGroup = $derived(outcome.kind === "groupEnded" || outcome.kind === "groupFailed");
+  const isOfGroup = $derived(outcome.kind.startsWith("group"));
   const again = $derived.by(() => {
     const isFutile = ["elsewhere", "forbidden", "busy", "inCall", "dnd"].includes(outcome.kind);
     if (isFutile || isOfGroup) return "";

@@ -15,25 +15,24 @@
     unread?: number | undefined;
     /** Returns to the room list on phones. */
     onback?: (() => void) | undefined;
+    /** Opens the options of the call's group chat. */
+    onoptions?: ((anchor: HTMLElement) => void) | undefined;
   }
   /** A call with its chat beside it, or below it on a phone. */
-  let { current, chatShown = $bindable(false), conversation, unread = 0, onback }: Props = $props();
+  let { current, chatShown = $bindable(false), conversation, unread = 0, onback, onoptions }: Props = $props();
   const chat = $derived.by(useOptionalRoomPart("chat"));
   const navigation = useNavigation();
-  const View = $derived(navigation.groupCall ? GroupCallView : CallView);
+  const toggle = $derived({
+    shown: chatShown,
+    unread: conversation ? unread : (chat?.unread ?? 0),
+    toggle: () => (chatShown = !chatShown),
+  });
 </script>
 
 <div class="screen" class:with-chat={chatShown && (conversation || chat)}>
   <div class="call">
-    <View
-      {current}
-      {onback}
-      chat={{
-        shown: chatShown,
-        unread: conversation ? unread : (chat?.unread ?? 0),
-        toggle: () => (chatShown = !chatShown),
-      }}
-    />
+    {#if navigation.groupCall}<GroupCallView {current} {onback} {onoptions} chat={toggle} />
+    {:else}<CallView {current} {onback} chat={toggle} />{/if}
   </div>
   {#if chatShown}
     <div class="chat">

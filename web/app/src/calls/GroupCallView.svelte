@@ -16,9 +16,10 @@
     current: CurrentCall;
     chat: ChatToggle;
     onback?: (() => void) | undefined;
+    onoptions?: ((anchor: HTMLElement) => void) | undefined;
   }
   /** A group call: a room's stage between a call's header and controls. */
-  let { current, chat, onback }: Props = $props();
+  let { current, chat, onback, onoptions }: Props = $props();
   const { dialog, language } = usePage();
   const connection = useConnection();
   const users = usePeople();
@@ -54,7 +55,7 @@
   data-state={transport?.connection ?? "connecting"}
   data-media={transport?.media ?? "none"}
 >
-  <CallHeader {current} {chat} other={undefined} hasVideo={false} {fullScreen} {onback} />
+  <CallHeader {current} {chat} other={undefined} hasVideo={false} {fullScreen} {onback} {onoptions} />
   <div class="notices">
     {#if roster}<Banner /><OutsiderNotice /><StoppedScreens />{/if}
   </div>

@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { Call } from "@hubbub/client";
-  import { useCalls, usePage, usePeople } from "../state/context";
+  import { useCalls, useNavigation, usePage, usePeople } from "../state/context";
   import Icon from "../ui/Icon.svelte";
   import CameraPreview from "./CameraPreview.svelte";
   import RingDialog from "./RingDialog.svelte";
@@ -9,6 +9,7 @@
   const { camera, language, microphone } = usePage();
   const users = usePeople();
   const calls = useCalls();
+  const navigation = useNavigation();
   const t = $derived(language.t.call);
   const accepting = $derived(calls.accepting === call.id);
   const video = $derived(call.media === "video");
@@ -31,6 +32,7 @@
   withBot={call.fromBot === true}
   leaving={t.leavesRoom}
 >
+  {#if navigation.groupCall}<p data-testid="call-leaves-group">{t.leavesGroup}</p>{/if}
   {#if previewed}
     <CameraPreview choices />
   {:else if video && !accepting}

@@ -1,8 +1,9 @@
 <script lang="ts">
   import type { Ring } from "@hubbub/client";
   import { ringWords } from "../i18n/ring-words";
-  import { useNavigation, usePage, usePeople } from "../state/context";
+  import { useConnection, useHome, useNavigation, usePage, usePeople } from "../state/context";
   import Icon from "../ui/Icon.svelte";
+  import { groupChatName } from "./group-chat-name";
   import RingDialog from "./RingDialog.svelte";
   import { describeRing } from "./ring-text";
 
@@ -14,11 +15,21 @@
   let { ring, onjoin, ondecline }: Props = $props();
   const { language } = usePage();
   const navigation = useNavigation();
+  const connection = useConnection();
+  const home = useHome();
   const users = usePeople();
   const t = $derived(ringWords(language.locale));
+  const maxNames = 5;
+  /** The ring has only those who were there when it began. */
+  const inside = $derived.by(() => {
+    const call = connection.groupCalls.get(ring.conversation ?? "");
+    if (call) return { people: call.people, participants: call.people.length };
+    const { people, participants = 0 } = home.rooms.get(ring.room) ?? {};
+    return people?.length ? { people, participants } : ring;
+  });
   const company = $derived.by(() => {
-    const names = ring.people.map((person) => users.label(person));
-    const more = ring.participants - names.length;
+    const names = inside.people.slice(0, maxNames).map((person) => users.label(person));
+    const more = inside.participants - names.length;
     return t.with(language.list(more > 0 ? [...names, t.others(more)] : names));
   });
 </script>
@@ -28,7 +39,7 @@
   media="audio"
   title={language.t.call.isCalling(users.label(ring.from))}
   testid="incoming-ring"
-  words={describeRing(ring, t, language.t.call)}
+  words={describeRing(ring, groupChatName(home, ring.conversation), t, language.t.call)}
   ringing
   withBot={false}
   leaving={t.leavesRoom}

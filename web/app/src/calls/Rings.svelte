@@ -1,13 +1,23 @@
 <script lang="ts">
   import { untrack } from "svelte";
-  import { useCalls, useConnection, useNavigation, useNotifications, usePage, useRooms } from "../state/context";
+  import {
+    useCalls,
+    useConnection,
+    useHome,
+    useNavigation,
+    useNotifications,
+    usePage,
+    useRooms,
+  } from "../state/context";
   import { Rings } from "../state/room/rings.svelte";
+  import { groupChatName } from "./group-chat-name";
   import IncomingRing from "./IncomingRing.svelte";
   import Proposal from "./Proposal.svelte";
   import { alertOf } from "./ring-alert";
 
   /** Shows and sounds the rings for the user. */
   const page = usePage();
+  const home = useHome();
   const notifications = useNotifications();
   const rings = new Rings({
     page,
@@ -22,7 +32,7 @@
 
   $effect(() => {
     const ring = incoming;
-    if (ring) return untrack(() => alertOf(ring, page));
+    if (ring) return untrack(() => alertOf(ring, groupChatName(home, ring.conversation), page));
   });
   $effect(() => {
     const ring = rings.received.find(({ id }) => id === notifications.acceptedRing);

@@ -3,8 +3,14 @@ import type { Dictionary } from "../i18n/en";
 import type { rings } from "../i18n/en/rings";
 import { isCallRoom } from "../state/room/describe-end";
 
-/** Says where a ring leads. */
-export function describeRing({ room, title }: Ring, t: typeof rings, { group }: Dictionary["call"]): string {
+/** Says where a ring leads. `groupChat` is the name that the user knows its group chat by. */
+export function describeRing(
+  { room, title }: Ring,
+  groupChat: string | undefined,
+  t: typeof rings,
+  { group }: Dictionary["call"],
+): string {
   if (!isCallRoom(room)) return t.invitesTo(title ?? room);
-  return title ? t.callIn(title) : group;
+  if (title) return t.callIn(title);
+  return groupChat ? t.callWith(groupChat) : group;
 }

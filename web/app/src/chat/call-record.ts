@@ -32,5 +32,6 @@ export function describeRecord(
   }
   if (call.ring && call.state === "ended") return (own ? t.youRang : t.rang)(name, facts.room || t.aGroupCall);
   const outcome = describeCall(call, own, name, chat);
+  if (call.grown) return t.grown(outcome);
   return facts.room ? t.withPlace(outcome, facts.room) : outcome;
 }

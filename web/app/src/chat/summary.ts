@@ -33,8 +33,11 @@ export function summarize(
 ): string {
   const label = (user: User) => people.label(user);
   const own = post.from.id === self;
-  if (post.call?.people) return t.call.group;
-  if (post.call?.ring && post.call.state === "ended") return t.call.audio;
+  if (post.call?.people) {
+    const wasMissed = post.call.duration !== undefined && !post.call.people.includes(self);
+    return wasMissed ? t.chat.callMissed(label(post.from)) : t.call.group;
+  }
+  if (post.call?.ring && post.call.state === "ended") return post.call.room ? t.call.audio : t.call.group;
   if (post.call)
     return describeCall(post.call, own, own ? (others[0] ? label(others[0]) : "") : label(post.from), t.chat);
   const excerpt = previewOf(post, people).replace(/\s+/gu, " ") || describeFiles(post.files ?? [], t.files);

@@ -40,12 +40,15 @@
   const groupRoom = $derived(conversation?.kind === "group" ? client?.groupCalls?.roomOf(id) : undefined);
   const running = $derived(groupRoom === undefined ? undefined : connection.groupCalls.get(id));
   const mayStart = $derived(groupRoom !== undefined && !running && connection.may("call"));
+  const isElsewhere = $derived(running?.people.some((person) => person.id === connection.user?.id) === true);
 
   async function call(media: CallMedia) {
     if (single) return calls.place(single, media);
     const person = others[0] ?? connection.user;
     if (groupRoom === undefined || !person || !(await rooms.confirmLeaving())) return;
-    await calls.joinGroup({ room: groupRoom, conversation: id }, person, { camera: media === "video" });
+    // The other tab or device may be muted.
+    const entry = { camera: media === "video", ...(isElsewhere && { muted: true }) };
+    await calls.joinGroup({ room: groupRoom, conversation: id }, person, entry);
   }
 </script>
 
@@ -116,7 +119,7 @@
         {/if}
       {/snippet}
     </TopBar>
-    {#if running}<GroupCallBar call={running} onjoin={() => call("audio")} />{/if}
+    {#if running}<GroupCallBar call={running} {isElsewhere} onjoin={() => call("audio")} />{/if}
   </div>
   <NotificationPrompt />
   {#if client && conversation}

@@ -5,8 +5,14 @@
   import Icon from "../ui/Icon.svelte";
   import AvatarStack from "./AvatarStack.svelte";
 
+  interface Props {
+    call: GroupCall;
+    /** The user is in it, in another tab or on another device. */
+    isElsewhere: boolean;
+    onjoin: () => void;
+  }
   /** A group chat's running call. */
-  let { call, onjoin }: { call: GroupCall; onjoin: () => void } = $props();
+  let { call, isElsewhere, onjoin }: Props = $props();
   const { language } = usePage();
   const people = usePeople();
   const t = $derived(ringWords(language.locale));
@@ -20,7 +26,7 @@
   </p>
   <button type="button" class="button answer" data-testid="group-call-join" onclick={onjoin}>
     <Icon name="phone" size={18} />
-    {t.joinCall}
+    {isElsewhere ? language.t.lobby.takeOver : t.joinCall}
   </button>
 </section>
 

@@ -5,6 +5,7 @@
   import type { CurrentCall } from "../state/room/navigation.svelte";
   import Icon from "../ui/Icon.svelte";
   import ChatPane from "./ChatPane.svelte";
+  import ConversationMenu from "./ConversationMenu.svelte";
 
   /** A call in the signed-in view, with the conversation of its two people or its group chat. */
   let { current, onback }: { current: CurrentCall; onback?: (() => void) | undefined } = $props();
@@ -15,6 +16,13 @@
   const t = $derived(language.t);
   const stored = $derived(home.conversations.find(({ id }) => id === home.callConversation));
   const name = $derived(current.group && stored ? home.nameOf(stored) : people.label(current.person));
+  const groupChat = $derived(stored?.kind === "group" ? stored : undefined);
+  let menu = $state<HTMLElement | null>(null);
+  // The record of a call is no news to those who are in it.
+  $effect(() => {
+    const { id, unread, latest } = groupChat ?? {};
+    if (id && unread === 1 && latest?.call) connection.client?.conversations.read(id, latest.seq);
+  });
 </script>
 
 {#snippet conversation()}
@@ -53,7 +61,10 @@
   conversation={stored && conversation}
   unread={stored?.unread}
   {onback}
+  onoptions={groupChat && ((anchor) => (menu = anchor))}
 />
+
+{#if menu && groupChat}<ConversationMenu conversation={groupChat} anchor={menu} onclose={() => (menu = null)} />{/if}
 
 <style>
   aside {

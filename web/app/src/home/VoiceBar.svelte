@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { groupChatName } from "../calls/group-chat-name";
   import { useCalls, useHome, usePage, usePeople, useRoomPart, useRooms } from "../state/context";
   import EncryptionProblem from "../room/EncryptionProblem.svelte";
   import LiveVideo from "../ui/LiveVideo.svelte";
@@ -20,7 +21,7 @@
   const capture = $derived.by(useRoomPart("capture"));
   const call = $derived(roomInfo.inCall ? calls.current : null);
   const place = $derived.by(() => {
-    if (roomInfo.inGroupCall) return language.t.call.group;
+    if (roomInfo.inGroupCall) return groupChatName(home, call?.group?.conversation) ?? language.t.call.group;
     return call ? people.label(call.person) : titles.of(roomInfo.name);
   });
   const t = $derived(language.t.controls);

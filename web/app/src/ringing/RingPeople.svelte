@@ -17,6 +17,9 @@
   const ringer = new Ringer();
   const t = $derived(ringWords(language.locale));
   const groupChat = $derived(home.conversations.find(({ id }) => id === navigation.groupCall?.conversation));
+  const isComplete = $derived(
+    ringer.outgoing.length === 0 && groupChat?.people.every(({ id }) => ringer.excluded.includes(id)),
+  );
 
   let online = $state.raw<readonly User[]>([]);
   onMount(() => {
@@ -64,6 +67,7 @@
       </li>
     {/each}
   </ul>
+  {#if groupChat}<p>{isComplete ? t.allHere : ""} {t.membersOnly}</p>{/if}
 </div>
 
 <style>
@@ -78,6 +82,11 @@
     min-height: 48px;
     padding: 4px 0 0 8px;
     font-size: 0.875rem;
+  }
+  p {
+    padding-top: 8px;
+    font-size: 0.875rem;
+    color: var(--ink-soft);
   }
   span {
     flex: 1;

@@ -8,6 +8,13 @@ const key = "hubbub.token";
 /** An invite code has no claims, so the room of its link is stored beside it. */
 const roomKey = "hubbub.token.room";
 
+/** Mail programs link the punctuation after an invite code too. */
+function tokenIn({ hash }: Pick<Location, "hash">): string | null {
+  const token = new URLSearchParams(hash.slice(1)).get("token");
+  const bare = token?.replace(/\p{P}{1,3}$/u, "");
+  return bare && isInviteCode(bare) ? bare : token;
+}
+
 export function hasTokenInUrl(url: Location): boolean {
   return new URLSearchParams(url.hash.slice(1)).has("token");
 }
@@ -18,7 +25,7 @@ export function hasTokenInUrl(url: Location): boolean {
  * because "Open in browser" passes on only the address.
  */
 export function takeToken(url: Location = location, storage = tabStorage()): string | undefined {
-  const token = new URLSearchParams(url.hash.slice(1)).get("token");
+  const token = tokenIn(url);
   const isInvitation = Boolean(token) && payloadOf(token ?? "").sub === undefined;
   const staysForNow = isInvitation && /Android|iPhone|iPad/u.test(globalThis.navigator?.userAgent ?? "");
   if (token !== null && !staysForNow) removeFromUrl(url);
@@ -44,7 +51,7 @@ function removeFromUrl(url: Location): void {
 
 /** Whether the link has a token, even an empty one, that is not for the user of the stored token. */
 export function changesUser(url: Location = location, storage = tabStorage()): boolean {
-  const token = new URLSearchParams(url.hash.slice(1)).get("token");
+  const token = tokenIn(url);
   try {
     return token !== null && payloadOf(token).sub !== payloadOf(storage?.getItem(key) ?? "").sub;
   } catch {
@@ -70,7 +77,7 @@ export function userOf(token: string): string | undefined {
 /** Whether the link has a token that can renew a session of `current`: one for the same user, name and room. */
 export function renewsToken(current: string, url: Pick<Location, "hash" | "pathname"> = location): boolean {
   const before = claimsOf(current, () => roomOfCode(tabStorage()));
-  const next = claimsOf(new URLSearchParams(url.hash.slice(1)).get("token") ?? "", () => roomFromPath(url.pathname));
+  const next = claimsOf(tokenIn(url) ?? "", () => roomFromPath(url.pathname));
   if (next.sub === undefined && next.hubbub === undefined) return false;
   return next.sub === before.sub && next.name === before.name && next.hubbub?.room === before.hubbub?.room;
 }

@@ -26,6 +26,7 @@ export const call = {
   returning: "Rejoining your call…",
   hangUpToJoin: "You’re in a call. Hang up to join voice.",
   again: "Call again",
+  leavesGroup: "If you answer, you’ll leave the group call.",
   callBack: "Call back",
   backTo: (room: string) => `Back to ${room}`,
   outcome: {
@@ -41,7 +42,10 @@ export const call = {
     interrupted: (name: string) => `Call with ${name} was disconnected. The connection to the server was lost.`,
     left: (name: string, room: string) =>
       `You left the call with ${name} by joining ${room || "a call"} in another tab or on another device.`,
-    groupEnded: () => "You’re no longer in the group call.",
+    groupEnded: () => "The group call has ended.",
+    groupLeft: () => "You left the group call.",
+    groupRemoved: () => "You were removed from the group call.",
+    groupLost: () => "You were disconnected from the group call.",
     groupFailed: () => "Couldn’t join the group call.",
     forbidden: (name: string) => `You don’t have permission to call ${name}.`,
     failed: (name: string) => `Call with ${name} failed.`,

@@ -26,6 +26,9 @@ export type OutcomeKind =
   | "interrupted" // nobody hung up
   | "left" // the user entered voice in another tab or on another device
   | "groupEnded"
+  | "groupLeft"
+  | "groupRemoved"
+  | "groupLost"
   | "groupFailed"
   | "forbidden"
   | "failed";
@@ -193,11 +196,14 @@ export class Calls {
   async joinGroup(group: GroupCallPlace, person: User, entry: JoinState = {}): Promise<void> {
     const voice = this.#connection.client?.voice;
     if (!voice || this.accepting || this.#navigation.groupCall?.room === group.room) return;
+    // As for a room, since many may be listening.
+    const before = this.#navigation.session?.voice;
+    const talks = this.current && before ? before.talks : this.#page.preferences.joinsTalking;
+    const silence = { muted: !talks, deafened: before?.deafened === true };
     this.cancel();
     this.#hangUp();
     this.#shelveOutcome();
     if (!entry.camera) this.#page.camera.close(); // the room's
-    const silence = this.#navigation.session?.voice.watchSilence()();
     const call = { id: group.room, media: entry.camera ? "video" : "audio" } as const;
     const request = this.#enter(call, person, { ...silence, ...entry, group });
     const title = () => this.#page.language.t.call.group;
@@ -214,7 +220,9 @@ export class Calls {
   hangUp(): void {
     const { current } = this;
     if (!current) return;
-    const kind = this.#navigation.groupCall ? "groupEnded" : "ended";
+    const isAlone = this.#navigation.session?.roster.people.length === 1;
+    const ofGroup = isAlone ? "groupEnded" : "groupLeft";
+    const kind = this.#navigation.groupCall ? ofGroup : "ended";
     this.#hangUp();
     this.#end(kind, current.person, current.media);
   }
@@ -320,7 +328,7 @@ export class Calls {
       const reason = seat.departure?.reason;
       if (reason === "closed") return; // the page is unloading
       this.#page.leavesDevicesOff ||= reason === "replaced";
-      this.#end(seat.error && !seat.room ? "groupFailed" : "groupEnded", person, media);
+      this.#end(groupOutcomeOf(seat), person, media);
     });
   }
 
@@ -435,7 +443,8 @@ export class Calls {
 
   #end(kind: OutcomeKind, person: User, media: CallMedia): void {
     const { current } = this;
-    const lasted = current && (kind === "ended" || kind === "groupEnded") ? Date.now() - current.since : undefined;
+    const isOrderly = kind === "ended" || kind === "groupEnded" || kind === "groupLeft";
+    const lasted = current && isOrderly ? Date.now() - current.since : undefined;
     this.#show(kind, person, media, lasted, current?.back);
     if (current) this.#navigation.go({ kind: "lobby" });
     this.#stopCalling();
@@ -485,6 +494,13 @@ export class Calls {
     if (own) void this.#connection.finish(own.hangUp());
     if (groupSeat) void this.#connection.finish(groupSeat.leave());
   }
+}
+
+function groupOutcomeOf({ error, room, departure }: Seat<VoiceRoom>): OutcomeKind {
+  if (error && !room) return error.reason === "not_found" ? "groupEnded" : "groupFailed";
+  const reason = departure?.reason;
+  if (reason === "removed" || reason === "banned") return "groupRemoved";
+  return reason === "left" || reason === "replaced" ? "groupLeft" : "groupLost";
 }
 
 function reasonOf(error: unknown): OutcomeKind {
