@@ -102,7 +102,7 @@ test("a group chat's call rings its members, admits latecomers, and loses a remo
 
   await ada.get("conversation-menu").click();
   await ada.page.getByRole("button", { name: /Remove Cleo/ }).click();
-  await ada.page.getByRole("dialog").getByRole("button", { name: "Remove" }).click();
+  await ada.page.getByRole("button", { name: "Remove from group" }).click();
   await cleo.expectOutcome("groupRemoved");
   await expectToHear(ada, [ben.tone]);
 
