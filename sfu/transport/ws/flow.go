@@ -99,7 +99,7 @@ func (f *flow) measure(sample int) {
 	f.roundTrip = (7*f.roundTrip + sample + 4) / 8
 }
 
-// updateCongestion now and then lets the audio in flight drain once there is too much, and measures the round trip anew.
+// updateCongestion periodically drains the audio in flight once there is too much, and measures the round trip again.
 // A queue that has remained is of other traffic, such as a download, and dropping audio would not shorten it. BBR's
 // ProbeRTT does the same (draft-ietf-ccwg-bbr).
 func (f *flow) updateCongestion(now stamp) {

@@ -85,7 +85,7 @@ export class Flow {
     for (const [step, sentAt] of this.#inFlight) if (between(sentAt, upTo) >= 0) this.#inFlight.delete(step);
   }
 
-  /** Now and then the audio drains, and the round trip is measured anew: a queue that remains is of other traffic. */
+  /** The audio drains periodically, and the round trip is measured again: a queue that remains is of other traffic. */
   #updateCongestion(now: number): void {
     if (this.#isDraining && this.#inFlight.size <= DRAINED_STEPS) {
       this.#isDraining = false;
