@@ -218,7 +218,7 @@ func newSignIn(b *base, core accountCore, users userArea, rooms roomArea, signal
 		HasRoomBanSince: rooms.catalog.HasBannedSince,
 		NoteAddress:     users.directory.NoteAddress,
 		Invited: func(ctx context.Context, who identity.User, names []string) error {
-			return rooms.catalog.Invite(ctx, who, names, "")
+			return rooms.editor.Invite(ctx, who, names, "")
 		},
 		ExcludesModerators: rooms.catalog.ExcludesModerators,
 		IsReplaced:         rooms.catalog.IsReplaced,

@@ -24,7 +24,7 @@ import (
 type backlinks struct {
 	// Rooms and the hub exist before the services that they consult. They do so only for a client or another node.
 	sessions   late[*signaling.Sessions]
-	catalog    late[*roomcatalog.Rooms]
+	catalog    late[*roomcatalog.Catalog]
 	listenLink late[func(room string) (stored room.BroadcastStatus, suspended string)]
 	waiting    late[func(room string) room.BroadcastStatus]
 	recorder   late[live.Recorder] // set to nil if this node does not record

@@ -78,7 +78,7 @@ func newEndpoint(b *base, rooms roomArea) *signaling.Server {
 		Presence:    b.cfg.Presence,
 		Rooms:       rooms.live,
 		Intake:      b.cfg.SFU,
-		Catalog:     rooms.catalog,
+		Catalog:     rooms.editor,
 		Tokens:      b.tokens,
 		KeyRejected: func(from netip.Addr) { b.audit.SignInFailed(from, "api_key", "") },
 		ICEServers:  b.cfg.ICEServers,

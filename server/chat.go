@@ -73,7 +73,7 @@ func newChat(b *base, users userArea, hooks webhooks, rooms roomArea, endpoint *
 	cfg := conversation.Config{
 		Storage: b.cfg.Storage,
 		Hub:     b.hub,
-		Rooms:   rooms.catalog,
+		Rooms:   rooms.decisions,
 		Groups:  users.groups,
 		Privacy: users.privacy,
 
@@ -118,7 +118,7 @@ func newChat(b *base, users userArea, hooks webhooks, rooms roomArea, endpoint *
 	b.back.retentionChanged.subscribe(func(struct{}) { conversations.Store().Sweep() })
 	b.metrics.count("waiting_posts", "Messages buffered while the database is unavailable.", conversations.Buffered)
 	b.add(conversations.Module(endpoint.Auth().QuotaNetwork))
-	b.add(whispersend.Module(whispers, conversations), whispers.Module())
+	b.add(whispersend.Module(whispers, conversations.Sending), whispers.Module())
 	addFiles(b, endpoint.Auth(), area)
 	addEmoji(b, area)
 	addBots(b, rooms, conversations)
@@ -203,7 +203,7 @@ func addRoomChat(b *base, rooms roomArea, chat chatArea) {
 		},
 	}
 	if b.hasDatabase() {
-		cfg.Conversations = chat.conversations
+		cfg.Conversations = chat.conversations.RoomChat
 	}
 	b.add(roomchat.New(cfg).Module())
 }
@@ -217,7 +217,7 @@ func newPush(b *base, users userArea, chat chatArea, voice voiceArea) []endpoint
 	notifier := push.New(b.ctx, push.Config{
 		DB:            b.cfg.Storage,
 		Nodes:         b.cfg.Nodes,
-		Conversations: chat.conversations,
+		Conversations: chat.conversations.Reading,
 		Calls:         voice.calls,
 		Rings:         voice.rings,
 		Privacy:       users.privacy,

@@ -52,7 +52,7 @@ func newRings(b *base, users userArea, calls *call.Calls, rooms voiceRooms, chat
 	}
 	area.groupCalls = groupcall.New(b.ctx, groupcall.Config{
 		Hub:    b.hub,
-		Chats:  chat.conversations,
+		Chats:  chat.conversations.Calls,
 		Rooms:  rooms,
 		Rings:  area.rings,
 		Access: users.access,

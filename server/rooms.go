@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/netip"
 
+	"hubbub/api/access"
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/objects"
@@ -14,6 +15,7 @@ import (
 	"hubbub/service/admin/timeouts"
 	"hubbub/service/voice/lobby"
 	"hubbub/service/voice/moves"
+	"hubbub/service/voice/reconciler"
 	"hubbub/service/voice/retiredkeys"
 	"hubbub/service/voice/roomcatalog"
 	"hubbub/signaling"
@@ -21,8 +23,11 @@ import (
 
 // roomArea has this node's occupied rooms and the catalog of persistent ones, which is empty without a database.
 type roomArea struct {
-	live    *live.Rooms
-	catalog *roomcatalog.Rooms
+	live      *live.Rooms
+	catalog   *roomcatalog.Catalog
+	decisions *roomcatalog.Decisions
+	editor    *roomcatalog.Editor
+	list      *roomcatalog.List
 }
 
 func newRooms(b *base, users userArea, hooks webhooks, speech speechArea) roomArea {
@@ -65,12 +70,28 @@ func newRooms(b *base, users userArea, hooks webhooks, speech speechArea) roomAr
 	b.metrics.count("rooms", "Rooms that have a participant.", rooms.Len)
 	b.metrics.count("participants", "Participants of all rooms.", rooms.Participants)
 
-	catalog := roomcatalog.New(b.ctx, roomcatalog.Config{
+	return addCatalog(b, users, rooms)
+}
+
+// addCatalog adds the persistent rooms, and the reconciler that applies their rules to participants.
+func addCatalog(b *base, users userArea, rooms *live.Rooms) roomArea {
+	seatsIn := func(name string) (seats []caller.Seat) {
+		for _, seat := range rooms.Seats(name) {
+			seats = append(seats, seat)
+		}
+		return seats
+	}
+	reconcile := func(string) {}
+	if b.hasDatabase() {
+		seating := addReconciler(b, users, rooms)
+		reconcile = func(name string) { seating.Check(seatsIn(name)) }
+	}
+	stored := roomcatalog.New(b.ctx, roomcatalog.Config{
 		Nodes:            b.cfg.Nodes,
 		Storage:          b.cfg.Storage,
 		Occupancy:        rooms,
 		Moderation:       rooms,
-		Seats:            roomcatalog.SeatsOf(rooms.Seats),
+		Seats:            seatsIn,
 		Records:          users.records,
 		Groups:           users.groups,
 		Grants:           users.grants,
@@ -78,6 +99,8 @@ func newRooms(b *base, users userArea, hooks webhooks, speech speechArea) roomAr
 		Quality:          b.cfg.RoomQuality,
 		Identify:         signaling.ViewerOf,
 		Changed:          users.access.Changed,
+		Watch:            users.access.Watch,
+		Reconcile:        reconcile,
 		Ranks:            users.ranks,
 		IsRestricted:     users.access.IsRestricted,
 		AddressesOf:      users.directory.AddressesOf,
@@ -88,12 +111,32 @@ func newRooms(b *base, users userArea, hooks webhooks, speech speechArea) roomAr
 		Tasks:            b.tasks,
 		Log:              b.log,
 	})
-	b.back.catalog.set(catalog)
-	users.access.Watch(catalog.RestrictionsChanged)
-	b.add(catalog.Module(), b.audit.Module(rooms))
-	area := roomArea{live: rooms, catalog: catalog}
+	b.back.catalog.set(stored.Catalog)
+	b.add(stored.Editor.Module(), b.audit.Module(rooms))
+	area := roomArea{
+		live: rooms, catalog: stored.Catalog, decisions: stored.Decisions, editor: stored.Editor, list: stored.List,
+	}
 	b.sources.rooms.set(area)
 	return area
+}
+
+func addReconciler(b *base, users userArea, rooms *live.Rooms) *reconciler.Reconciler {
+	seating := reconciler.New(b.ctx, reconciler.Config{
+		SeatOf: func(s caller.Seat) reconciler.Seat { return signaling.LiveSeat(s) },
+		Entitlement: func(name string, who caller.Viewer) (access.Entitlement, bool) {
+			return b.back.catalog.get().Entitlement(name, who)
+		},
+		Remove: func(ctx context.Context, name, user string) error {
+			_, _, err := rooms.Moderate(ctx, name, user, room.ModerationRequest{Action: room.Remove})
+			return err
+		},
+		Tasks: b.tasks,
+		Log:   b.log,
+	})
+	users.access.Watch(seating.Changed)
+	b.back.seatChanged.subscribe(func(seat *live.Seat) { seating.SeatChanged(seat) })
+	b.add(seating.Module())
+	return seating
 }
 
 // policyOf implements [live.Config.Policy].
@@ -106,7 +149,7 @@ func (back *backlinks) policyOf(name string) live.Policy {
 
 // restrictions returns [live.Config.Restriction].
 func restrictions(
-	store *records.Store, catalog *late[*roomcatalog.Rooms],
+	store *records.Store, catalog *late[*roomcatalog.Catalog],
 ) func(name string, who room.JoinRequest) room.Restriction {
 	return func(name string, who room.JoinRequest) room.Restriction {
 		if timeouts.Of(store, who.User, who.Origin, who.Since).Until != 0 {
@@ -125,8 +168,8 @@ func addLobby(
 ) {
 	sessions := endpoint.Sessions()
 	entrance := lobby.New(lobby.Config{
-		Catalog:          rooms.catalog,
-		List:             rooms.catalog,
+		Catalog:          rooms.list,
+		List:             rooms.list,
 		IsPersistent:     rooms.catalog.IsPersistent,
 		Preview:          rooms.live.Preview,
 		Invitation:       endpoint.Auth().Invitation,
@@ -139,7 +182,7 @@ func addLobby(
 	mover := moves.New(moves.Config{
 		Nodes:           b.cfg.Nodes,
 		RankOf:          users.access.RankOf,
-		PersistentRooms: rooms.catalog,
+		PersistentRooms: rooms.decisions,
 		In:              sessions.MembersOf,
 		Gateways:        media.gateways,
 		Admit: func(ctx context.Context, who identity.Identity, network netip.Prefix, room string) error {

@@ -44,7 +44,7 @@ func newVoice(
 	board := soundboard.Config{
 		Hub:    b.hub,
 		Rooms:  rooms.catalog,
-		Access: rooms.catalog,
+		Access: rooms.decisions,
 		Mixes:  rooms.live,
 		DB:     b.cfg.Storage,
 		Tasks:  b.tasks,
@@ -83,8 +83,9 @@ func newCalls(b *base, users userArea, hooks webhooks, sessions *signaling.Sessi
 		Log: b.log,
 	}
 	if b.hasDatabase() {
-		cfg.Finished = func(c call.Call, duration time.Duration) { chat.conversations.RecordCall(callRecord(c, duration)) }
-		cfg.Refused = func(by caller.Caller, c call.Call) { chat.conversations.RecordRefusedCall(by, callRecord(c, 0)) }
+		records := chat.conversations.Calls
+		cfg.Finished = func(c call.Call, duration time.Duration) { records.RecordCall(callRecord(c, duration)) }
+		cfg.Refused = func(by caller.Caller, c call.Call) { records.RecordRefusedCall(by, callRecord(c, 0)) }
 	}
 	if hooks.Hooks != nil {
 		cfg.WentOffline = hooks.WentOffline

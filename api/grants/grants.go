@@ -199,9 +199,12 @@ func (t *Table) Adopter(g Grant) (_ policy.Issuer, adopted bool) {
 
 func (t *Table) isAdopted(g Grant) bool { return t.IssuerOf(g).User != g.Issuer.User }
 
+// Loaded reports whether this node knows the stored decisions.
+func (t *Table) Loaded() bool { return t.decisions == nil || t.decisions.Loaded() }
+
 // Check returns a protocol error if a grant is revoked, or those behind it may not do an action in its room now.
 func (t *Table) Check(g Grant, action policy.Action) error {
-	if t.decisions != nil && !t.decisions.Loaded() {
+	if !t.Loaded() {
 		return wire.Unavailable("database unavailable, permissions are not loaded yet")
 	}
 	if t.IsRevoked(g) {

@@ -30,7 +30,7 @@ type pkg struct {
 // load compiles and parses the packages that the rules are about.
 func load(ctx context.Context) ([]*pkg, error) {
 	list := exec.CommandContext(ctx, "go", "list", "-export", "-json=ImportPath,Dir,GoFiles,Imports,Deps,Export",
-		"./api/...", "./service/...", "./signaling", "./server", "./cmd/internal/settings")
+		"./api/...", "./room/...", "./service/...", "./signaling", "./server", "./cmd/internal/settings")
 	list.Stderr = os.Stderr
 	out, err := list.Output()
 	if err != nil {

@@ -1,6 +1,6 @@
 // Command archlint checks the rules of docs/contribute/architecture.md that an import linter cannot express: services
 // form no cycle, hold no other service's structs and assert no seat's type, heavy libraries stay behind their adapters,
-// and service packages stay small. `make lint` runs it in the repository's root.
+// and service packages and types stay small. `make lint` runs it in the repository's root.
 package main
 
 import (
@@ -32,7 +32,7 @@ func run(ctx context.Context, printSizes bool) error {
 	}
 	violations := slices.Concat(
 		checkCycles(packages), checkFields(packages), checkSeats(packages), checkAdapters(packages),
-		checkBudgets(packages),
+		checkBudgets(packages), checkMethods(packages),
 	)
 	for _, v := range violations {
 		fmt.Println(v)

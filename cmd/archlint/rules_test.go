@@ -107,3 +107,18 @@ func TestBudgets(t *testing.T) {
 	signaling.Imports = append(signaling.Imports, "hubbub/room")
 	require.Len(t, checkBudgets([]*pkg{signaling}), 1)
 }
+
+func TestMethodLimit(t *testing.T) {
+	withMethods := func(n int) []*pkg {
+		source := "package files\n"
+		for i := range n {
+			source += fmt.Sprintf("func (*Service) m%d() {}\nfunc f%d() {}\n", i, i)
+		}
+		file, err := parser.ParseFile(token.NewFileSet(), "", source, 0)
+		require.NoError(t, err)
+		return []*pkg{{ImportPath: files, files: []*ast.File{file}}}
+	}
+	require.Empty(t, checkMethods(withMethods(maxMethods)))
+	require.Equal(t, []string{files + ".Service has 81 methods, over the limit of 80: split it by job"},
+		checkMethods(withMethods(maxMethods+1)))
+}

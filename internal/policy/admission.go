@@ -38,3 +38,14 @@ func Admit(d Door) Admission {
 	}
 	return NeedsInvitation
 }
+
+// Clearance returns the narrowest Level that would admit the user, if nothing else keeps them out.
+func (d Door) Clearance() Level {
+	switch {
+	case d.Invited:
+		return Nobody
+	case d.Guest:
+		return Everyone
+	}
+	return MembersOnly
+}

@@ -263,3 +263,24 @@ func TestUpgradeKeepsBansWithoutDetails(t *testing.T) {
 		require.Equal(t, []string{"spam", "", ""}, []string{bans[0].Reason, bans[0].Name, bans[0].By})
 	})
 }
+
+func TestUpgradeLeavesTheNewRoomSettingsOff(t *testing.T) {
+	withOldSchema(t, 133, func(t *testing.T, at storage.Location, old *storage.DB) {
+		database.Exec(t, old, `INSERT INTO conversations (id, kind, unique_key, name, maker, last_at, keep)
+			VALUES (1, 'room', 'room tea', 'tea', 0, 1, -1)`)
+		database.Exec(t, old, `INSERT INTO rooms (name, title, topic, enter, speak, keep, places, conversation, locked,
+			locked_at, network, created_at, removed_at, changed) VALUES ('tea', 'Tea', '', 'members', 'all', -1, 0, 1, 0, 0, '', 1, 0, 1)`)
+		database.Exec(t, old, `UPDATE room_changes SET last = 1`)
+		require.NoError(t, old.Close())
+
+		stored, err := storage.ReadValue(t.Context(), database.Open(t, at), func(q storage.Querier) (roomdb.Changes, error) {
+			return roomdb.Since(t.Context(), q, 0)
+		})
+		require.NoError(t, err)
+		require.Len(t, stored.Rooms, 1)
+		tea := stored.Rooms[0]
+		require.Equal(t, "members", tea.Enter)
+		require.False(t, tea.RemoveUnadmitted || tea.AnnounceReaders)
+		require.Zero(t, tea.LinksSince)
+	})
+}

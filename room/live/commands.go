@@ -156,6 +156,13 @@ func (s *Seat) Renew(ctx context.Context, who room.JoinRequest) error {
 	return s.execute(ctx, replica.Command{Kind: replica.Renew, Join: &replica.JoinParams{Request: who}}, nil)
 }
 
+// SetRole changes the participant's role without recording a decision. basis is the room's last decision about their
+// user, as the caller knows it: if the owner node has a later one, nothing changes.
+func (s *Seat) SetRole(ctx context.Context, role room.Role, basis room.Decision) error {
+	override := room.RoleOverride{Role: role, Decision: basis}
+	return s.execute(ctx, replica.Command{Kind: replica.Override, Override: &override}, nil)
+}
+
 // Negotiate answers a subsequent SDP offer. An offer from a new PeerConnection replaces the participant's media.
 func (s *Seat) Negotiate(ctx context.Context, offer sfu.Offer, reply func(answer string, slots []sfu.Slot)) error {
 	if s.agent.Load() {

@@ -135,6 +135,28 @@ func (s *Seat) Rules() (rules room.Rules, err error) {
 	return rules, err
 }
 
+// Presence is a session's place in its room.
+type Presence struct {
+	room.Participant
+
+	// JoinedAs is the role that this node has asked for in the session's join.
+	JoinedAs room.Role
+	// Decision is the room's last one about the user. Without one, only its User is set.
+	Decision room.Decision
+}
+
+// Presence returns the session's place in its room, according to the local replica.
+func (s *Seat) Presence() (found Presence, err error) {
+	err = s.read(func(p room.Participant, model *room.Room) {
+		found = Presence{Participant: p, Decision: model.DecisionAbout(p.User)}
+		found.Decision.User = p.User
+		if m := s.current(); m != nil {
+			found.JoinedAs = m.who.Role
+		}
+	})
+	return found, err
+}
+
 // StandingOf returns the decisions about a user according to the local replica. It is false without one.
 func (rs *Rooms) StandingOf(name string, who room.JoinRequest) (standing room.Standing, found bool) {
 	rs.read(name, func(state *replica.Replica) { standing, found = state.Room().StandingOf(who), true })

@@ -43,22 +43,22 @@ var errNoConversation = wire.NotFound("conversation not found")
 func networkOf(c caller.Caller) netip.Prefix { return cmp.Or(c.Network, c.QuotaKey.Network) }
 
 // mayRead returns an error unless the caller may read a room's messages.
-func (s *Service) mayRead(room string, c caller.Caller) error {
+func (s *core) mayRead(room string, c caller.Caller) error {
 	return s.Rooms.Admit(room, c.Identity, networkOf(c))
 }
 
 // readable returns the persistent rooms whose messages the caller may read.
-func (s *Service) readable(c caller.Caller) []postdb.RoomConversation {
+func (s *core) readable(c caller.Caller) []postdb.RoomConversation {
 	return s.Rooms.ReadableConversations(c.Identity, networkOf(c))
 }
 
 // canRead reports whether a client outside a room may receive its messages.
-func (s *Service) canRead(c *online.Client, room string) bool {
+func (s *core) canRead(c *online.Client, room string) bool {
 	return s.Rooms.Admit(room, c.Identify(), c.Network) == nil
 }
 
 // find returns a conversation that the caller may read. Others are reported as not found.
-func (s *Service) find(ctx context.Context, c caller.Caller, id postdb.ID) (postdb.Conversation, error) {
+func (s *core) find(ctx context.Context, c caller.Caller, id postdb.ID) (postdb.Conversation, error) {
 	found, member, err := s.store.Get(ctx, id, c.User.ID)
 	switch {
 	case errors.Is(err, postdb.ErrNotFound):
@@ -90,14 +90,14 @@ func (s *Service) find(ctx context.Context, c caller.Caller, id postdb.ID) (post
 }
 
 // MayRead returns an error unless the caller may read the conversation.
-func (s *Service) MayRead(ctx context.Context, c caller.Caller, conversation int64) error {
+func (s *core) MayRead(ctx context.Context, c caller.Caller, conversation int64) error {
 	_, err := s.find(ctx, c, postdb.ID(conversation))
 	return err
 }
 
 // cachedScope returns a conversation's scope without querying the database. It knows rooms and the conversations that
 // the client has used. It returns false for others, and if the caller may not write.
-func (s *Service) cachedScope(c caller.Caller, d *device, id postdb.ID) (sc scope, ok bool) {
+func (s *core) cachedScope(c caller.Caller, d *device, id postdb.ID) (sc scope, ok bool) {
 	sc, known := d.cachedScope(id)
 	if known {
 		return sc, sc.kind != postdb.Room || s.mayRead(sc.room, c) == nil
@@ -114,7 +114,7 @@ func (s *Service) cachedScope(c caller.Caller, d *device, id postdb.ID) (sc scop
 
 // resolveScope returns the scope of a conversation that the caller writes to. During a database outage it falls back to
 // cachedScope.
-func (s *Service) resolveScope(ctx context.Context, c caller.Caller, d *device, id postdb.ID) (scope, error) {
+func (s *core) resolveScope(ctx context.Context, c caller.Caller, d *device, id postdb.ID) (scope, error) {
 	var found postdb.Conversation
 	err := s.outage.try(ctx, func(ctx context.Context) (err error) {
 		found, err = s.find(ctx, c, id)
@@ -139,7 +139,7 @@ func (s *Service) resolveScope(ctx context.Context, c caller.Caller, d *device, 
 }
 
 // connected returns a user connected to this node, who may not be in the database.
-func (s *Service) connected(user string) (who person.Person, is bool) {
+func (s *core) connected(user string) (who person.Person, is bool) {
 	for _, c := range s.Hub.Of(user) {
 		return caller.PersonOf(c.Identify()), true
 	}
@@ -148,7 +148,7 @@ func (s *Service) connected(user string) (who person.Person, is bool) {
 
 // lookUp finds a user in the database, or else among this node's connections. For other users known is false, and Guest
 // is inferred from the ID.
-func (s *Service) lookUp(ctx context.Context, user string) (who person.Person, known bool, err error) {
+func (s *core) lookUp(ctx context.Context, user string) (who person.Person, known bool, err error) {
 	err = s.Storage.Read(ctx, func(q storage.Querier) (err error) {
 		who, known, err = person.Get(ctx, q, user)
 		return err
@@ -164,7 +164,7 @@ func (s *Service) lookUp(ctx context.Context, user string) (who person.Person, k
 
 // direct returns the direct conversation between two users. It returns false for two guests, whose messages are not
 // persisted. An unknown recipient counts against the network's rate limit.
-func (s *Service) direct(
+func (s *core) direct(
 	ctx context.Context, from person.Person, to string, network netip.Prefix,
 ) (found postdb.Conversation, persisted bool, err error) {
 	target, known, err := s.lookUp(ctx, to)
@@ -181,7 +181,7 @@ func (s *Service) direct(
 }
 
 // deviceOf returns the caller's device.
-func (s *Service) deviceOf(c caller.Caller) (*device, error) {
+func (s *core) deviceOf(c caller.Caller) (*device, error) {
 	d := s.audience.device(c.Session)
 	if d == nil {
 		return nil, wire.Conflict("connection closed")
@@ -221,7 +221,7 @@ func (sc scope) isModeratedBy(c caller.Caller) bool {
 
 // moderates reports whether a message in a room is another user's. If so, it returns an error unless the caller may
 // change it.
-func (s *Service) moderates(ctx context.Context, c caller.Caller, sc scope, message seqParams) (bool, error) {
+func (s *core) moderates(ctx context.Context, c caller.Caller, sc scope, message seqParams) (bool, error) {
 	if sc.kind != postdb.Room {
 		return false, nil
 	}

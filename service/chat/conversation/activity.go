@@ -40,7 +40,7 @@ type activity struct {
 
 // recordActivity notes a room's new or deleted message. The first one after a flush is announced immediately to the
 // accounts that it has not reached.
-func (s *Service) recordActivity(e event, reached map[*online.Client]struct{}) {
+func (s *core) recordActivity(e event, reached map[*online.Client]struct{}) {
 	a, busy := s.activity[e.Conversation]
 	if e.Followers && !busy {
 		return // all have the message itself
@@ -63,7 +63,7 @@ func (s *Service) recordActivity(e event, reached map[*online.Client]struct{}) {
 }
 
 // activityLoop periodically notifies clients of new messages in rooms they have not opened.
-func (s *Service) activityLoop() {
+func (s *core) activityLoop() {
 	ticker := time.NewTicker(activityInterval)
 	defer ticker.Stop()
 	for {
@@ -77,7 +77,7 @@ func (s *Service) activityLoop() {
 }
 
 // flushActivity notifies devices that show a conversation list of the rooms with new messages since the last flush.
-func (s *Service) flushActivity() {
+func (s *core) flushActivity() {
 	if len(s.activity) == 0 {
 		return
 	}
@@ -88,7 +88,7 @@ func (s *Service) flushActivity() {
 	clear(s.activity)
 }
 
-func (s *Service) announce(id postdb.ID, a activity, to []*device) {
+func (s *core) announce(id postdb.ID, a activity, to []*device) {
 	plain := noticeActivity.Frame(roundEvent{a.newest})
 	a.newest.Recount = true
 	recount := noticeActivity.Frame(roundEvent{a.newest})

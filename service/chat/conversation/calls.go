@@ -28,9 +28,9 @@ type Call struct {
 }
 
 // RecordCall adds a missed or ended call to the two users' conversation.
-func (s *Service) RecordCall(c Call) { s.recordCall(c, false) }
+func (s *Calls) RecordCall(c Call) { s.recordCall(c, false) }
 
-func (s *Service) recordCall(c Call, onlyIfKnown bool) {
+func (s *Calls) recordCall(c Call, onlyIfKnown bool) {
 	s.unsavedCalls.Add(1)
 	s.Tasks.Go(func() {
 		defer s.unsavedCalls.Add(-1)
@@ -43,7 +43,7 @@ func (s *Service) recordCall(c Call, onlyIfKnown bool) {
 		}
 		ctx, cancel := context.WithTimeout(s.ctx, callTimeout)
 		defer cancel()
-		p := &pendingPost{service: s, to: c.To}
+		p := &pendingPost{service: s.core, to: c.To}
 		p.draft = postdb.Draft{
 			From: person.Person{ID: c.From.ID, Name: c.From.Name, Guest: strings.HasPrefix(c.From.ID, guestPrefix)},
 			Kind: postdb.KindCall, Nonce: "\x01" + c.ID, Time: time.Now(), Tag: p,
@@ -84,7 +84,7 @@ func (s *Service) recordCall(c Call, onlyIfKnown bool) {
 
 // RecordRefusedCall is like RecordCall, within the caller's rate limit for messages. A call to an ID that the server does
 // not know starts no conversation.
-func (s *Service) RecordRefusedCall(by caller.Caller, c Call) {
+func (s *Calls) RecordRefusedCall(by caller.Caller, c Call) {
 	if s.admit(by, "") == nil {
 		s.recordCall(c, true)
 	}

@@ -39,8 +39,8 @@ func toProtocolError(err error) error {
 	return err
 }
 
-// updatePost changes a message and publishes the result, as from sender; see [Service.publish].
-func (s *Service) updatePost(
+// updatePost changes a message and publishes the result, as from sender; see [core.publish].
+func (s *editor) updatePost(
 	ctx context.Context, c caller.Caller, sender string, id postdb.ID, change func(scope) (postdb.Post, error),
 ) (any, error) {
 	found, err := s.find(ctx, c, id)
@@ -60,7 +60,7 @@ func (s *Service) updatePost(
 }
 
 // publishRevision publishes an edited or deleted message, also to those whom it mentions or has mentioned.
-func (s *Service) publishRevision(c caller.Caller, in postdb.Conversation, before, now postdb.Post) postObject {
+func (s *editor) publishRevision(c caller.Caller, in postdb.Conversation, before, now postdb.Post) postObject {
 	s.wakeWebhooks()
 	s.Notifier().Changed(now.Conversation, now.Seq)
 	e := revisionEvent(now, in, scopeOf(in))
@@ -85,7 +85,7 @@ type editResult struct {
 }
 
 // edit changes the text of one of the caller's messages.
-func (s *Service) edit(ctx context.Context, c caller.Caller, in editParams) (caller.Continuation, error) {
+func (s *editor) edit(ctx context.Context, c caller.Caller, in editParams) (caller.Continuation, error) {
 	id, err := parseID(in.Conversation)
 	if err != nil {
 		return nil, err
@@ -132,7 +132,7 @@ func (s *Service) edit(ctx context.Context, c caller.Caller, in editParams) (cal
 }
 
 // notifyMentioned notifies users whom an edit mentions for the first time, as a new message would.
-func (s *Service) notifyMentioned(ctx context.Context, post postdb.Post, newMentions []string) {
+func (s *editor) notifyMentioned(ctx context.Context, post postdb.Post, newMentions []string) {
 	if len(newMentions) == 0 {
 		return
 	}
@@ -158,7 +158,7 @@ func (s *Service) notifyMentioned(ctx context.Context, post postdb.Post, newMent
 
 // remove deletes one of the caller's messages. Room hosts can delete any message, unless its author ranks above
 // them.
-func (s *Service) remove(ctx context.Context, c caller.Caller, in seqParams) (caller.Continuation, error) {
+func (s *editor) remove(ctx context.Context, c caller.Caller, in seqParams) (caller.Continuation, error) {
 	id, err := parseID(in.Conversation)
 	if err != nil {
 		return nil, err
@@ -202,7 +202,7 @@ type reactParams struct {
 }
 
 // react adds or removes an emoji reaction. A message can have up to 20 distinct emoji.
-func (s *Service) react(ctx context.Context, c caller.Caller, in reactParams) (caller.Continuation, error) {
+func (s *editor) react(ctx context.Context, c caller.Caller, in reactParams) (caller.Continuation, error) {
 	id, err := parseID(in.Conversation)
 	if err != nil {
 		return nil, err
@@ -238,7 +238,7 @@ type removeReactionsParams struct {
 
 // removeReactions removes reactions from a message in a room, by default all. It is for the room's hosts and server
 // moderators.
-func (s *Service) removeReactions(
+func (s *editor) removeReactions(
 	ctx context.Context, c caller.Caller, in removeReactionsParams,
 ) (caller.Continuation, error) {
 	id, err := parseID(in.Conversation)
@@ -272,7 +272,7 @@ type typingParams struct {
 func (typingParams) Weight() int { return 0 }
 
 // typing shows a typing indicator to others for 5 s. It can be sent as a notification.
-func (s *Service) typing(_ context.Context, c caller.Caller, in typingParams) (caller.Continuation, error) {
+func (s *editor) typing(_ context.Context, c caller.Caller, in typingParams) (caller.Continuation, error) {
 	id, err := parseID(in.Conversation)
 	if err != nil {
 		return nil, err

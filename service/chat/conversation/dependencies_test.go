@@ -63,11 +63,11 @@ func (w *fakeWebhooks) QueueMessages(_ context.Context, _ storage.Querier, messa
 }
 
 // storingService returns a Service that stores messages but delivers none.
-func storingService(t *testing.T, cfg Config) *Service {
+func storingService(t *testing.T, cfg Config) *core {
 	t.Helper()
 	ctx, running := tasks.Group(t)
 	cfg.Storage, cfg.Inbox = database.File(t), fakeInbox{}
-	s := &Service{Config: cfg, audience: newAudience()}
+	s := &core{Config: cfg, audience: newAudience()}
 	s.store = postdb.New(ctx, postdb.Config{
 		DB:            cfg.Storage,
 		InTransaction: s.writeOutbox,
@@ -76,7 +76,7 @@ func storingService(t *testing.T, cfg Config) *Service {
 	return s
 }
 
-func createRoom(t *testing.T, s *Service, name string) (id postdb.ID) {
+func createRoom(t *testing.T, s *core, name string) (id postdb.ID) {
 	t.Helper()
 	require.NoError(t, s.Storage.Write(t.Context(), func(q storage.Querier) (err error) {
 		id, err = postdb.CreateRoom(t.Context(), q, name, -1)

@@ -127,7 +127,7 @@ func newAudience() *audience {
 }
 
 // Begin registers a connected client until End is called.
-func (s *Service) Begin(c *online.Client) {
+func (s *core) Begin(c *online.Client) {
 	a := s.audience
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -140,7 +140,7 @@ func (s *Service) Begin(c *online.Client) {
 }
 
 // End unregisters a disconnected client.
-func (s *Service) End(c *online.Client) {
+func (s *core) End(c *online.Client) {
 	s.AwaitStored(c.Session)
 	a := s.audience
 	a.mu.Lock()

@@ -21,7 +21,7 @@ type event struct {
 	// Users addresses all devices of these users.
 	Users  []string `json:"users,omitempty"`
 	Except string   `json:"except,omitempty"` // a session to skip
-	// From is the sender, whom recipients may have blocked; see [Service.publish].
+	// From is the sender, whom recipients may have blocked; see [core.publish].
 	From string `json:"from,omitempty"`
 	// Personal means that Frame is a message that differs between its readers.
 	Personal bool `json:"personal,omitempty"`
@@ -71,7 +71,7 @@ func revisionEvent(p postdb.Post, in postdb.Conversation, sc scope) event {
 
 // publish sends an event to clients on all nodes, except to users who have blocked its sender. Messages themselves
 // have [online.NoSender], so that seq has no gaps, and pass a [reader] instead. It does not block.
-func (s *Service) publish(sender string, e event) {
+func (s *core) publish(sender string, e event) {
 	e.From = sender
 	to := e.Users
 	if e.Room != "" && !e.Only {
@@ -81,12 +81,12 @@ func (s *Service) publish(sender string, e event) {
 }
 
 // announceErased lets clients drop what they have of a user. One event for each message would overflow their queues.
-func (s *Service) announceErased(user string) {
+func (s *core) announceErased(user string) {
 	s.publish(online.NoSender, event{Everyone: true, Frame: noticeErased.Frame(erasedEvent{user})})
 }
 
 // handleEvents delivers events to this node's clients.
-func (s *Service) handleEvents(events []event) {
+func (s *core) handleEvents(events []event) {
 	for _, e := range events {
 		if reached := s.deliver(e); e.Last > 0 {
 			s.recordActivity(e, reached)
@@ -96,7 +96,7 @@ func (s *Service) handleEvents(events []event) {
 
 // deliver sends an event to its recipients on this node. Room access is checked every time: it may have been revoked
 // since a device subscribed, and a mentioned user may never have had it. It returns the clients that it addressed.
-func (s *Service) deliver(e event) map[*online.Client]struct{} {
+func (s *core) deliver(e event) map[*online.Client]struct{} {
 	send := s.senderOf(e)
 	notified := make(map[*online.Client]struct{})
 	for _, user := range e.Users {
@@ -129,7 +129,7 @@ func (s *Service) deliver(e event) map[*online.Client]struct{} {
 }
 
 // deliverToRoom sends an event to a room's participants and readers who are not notified yet, and adds them.
-func (s *Service) deliverToRoom(e event, send func(*online.Client), notified map[*online.Client]struct{}) {
+func (s *core) deliverToRoom(e event, send func(*online.Client), notified map[*online.Client]struct{}) {
 	for _, c := range s.Hub.In(e.Room) {
 		if _, already := notified[c]; already && c.ReadsConversations {
 			continue
@@ -161,7 +161,7 @@ func (s *Service) deliverToRoom(e event, send func(*online.Client), notified map
 }
 
 // senderOf returns the function that sends an event's frame to a client.
-func (s *Service) senderOf(e event) func(*online.Client) {
+func (s *core) senderOf(e event) func(*online.Client) {
 	if !e.Personal {
 		return func(c *online.Client) { c.Send(e.From, e.Frame) }
 	}

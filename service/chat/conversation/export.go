@@ -10,7 +10,7 @@ import (
 	"hubbub/service/chat/files/filedb"
 )
 
-func (s *Service) userData() []userdata.Provider {
+func (s *Reading) userData() []userdata.Provider {
 	reactions := func(ctx context.Context, who identity.Identity, write func(any) error) error {
 		return s.store.ExportReactions(ctx, who.User.ID, write)
 	}
@@ -22,7 +22,7 @@ func (s *Service) userData() []userdata.Provider {
 
 // Export calls write with every message that the user has written, including those in rooms they can no longer enter. A
 // recording belongs to the room, so it requires read access.
-func (s *Service) Export(ctx context.Context, who identity.Identity, write func(any) error) error {
+func (s *Reading) Export(ctx context.Context, who identity.Identity, write func(any) error) error {
 	own := s.readerOf(who.User.ID)
 	return s.store.Export(ctx, who.User.ID, func(post postdb.Post) error {
 		if slices.ContainsFunc(post.Files, func(f filedb.File) bool { return f.Recording != nil }) {

@@ -14,7 +14,7 @@ import (
 func followsAll(who identity.Identity) bool { return who.Device != "" && !who.Bot }
 
 // follow adds a room to the caller's conversation list. Guests have no persistent list.
-func (s *Service) follow(ctx context.Context, c caller.Caller, id postdb.ID) error {
+func (s *core) follow(ctx context.Context, c caller.Caller, id postdb.ID) error {
 	switch {
 	case c.Guest:
 		return nil
@@ -25,7 +25,7 @@ func (s *Service) follow(ctx context.Context, c caller.Caller, id postdb.ID) err
 }
 
 // listed returns the caller's conversations and the rooms that they follow and may still read.
-func (s *Service) listed(ctx context.Context, c caller.Caller) ([]postdb.Conversation, error) {
+func (s *core) listed(ctx context.Context, c caller.Caller) ([]postdb.Conversation, error) {
 	if followsAll(c.Identity) {
 		var rooms []postdb.ID
 		for _, room := range s.readable(c) {

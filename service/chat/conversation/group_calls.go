@@ -21,7 +21,7 @@ type GroupChat struct {
 }
 
 // group reads a group chat. Any other conversation, and any other spelling of its ID, is not found.
-func (s *Service) group(ctx context.Context, conversation string) (postdb.Conversation, error) {
+func (s *Calls) group(ctx context.Context, conversation string) (postdb.Conversation, error) {
 	id, err := parseID(conversation)
 	if err != nil || id.String() != conversation {
 		return postdb.Conversation{}, errNoConversation
@@ -34,7 +34,7 @@ func (s *Service) group(ctx context.Context, conversation string) (postdb.Conver
 }
 
 // GroupChat returns a group chat, or an error with the code 404. It does not check access.
-func (s *Service) GroupChat(ctx context.Context, conversation string) (GroupChat, error) {
+func (s *Calls) GroupChat(ctx context.Context, conversation string) (GroupChat, error) {
 	found, err := s.group(ctx, conversation)
 	if err != nil {
 		return GroupChat{}, err
@@ -44,7 +44,7 @@ func (s *Service) GroupChat(ctx context.Context, conversation string) (GroupChat
 }
 
 // GroupChatsOf returns the IDs of a user's group chats.
-func (s *Service) GroupChatsOf(ctx context.Context, user string) ([]string, error) {
+func (s *Calls) GroupChatsOf(ctx context.Context, user string) ([]string, error) {
 	ids, err := s.store.GroupsOf(ctx, user)
 	conversations := make([]string, len(ids))
 	for i, id := range ids {
@@ -55,7 +55,7 @@ func (s *Service) GroupChatsOf(ctx context.Context, user string) ([]string, erro
 
 // RecordJoin notes that a member takes part in a group chat's call, which is identified by its start in Unix
 // milliseconds. The first such note, on any node, posts the call's record in the name of starter, and returns true.
-func (s *Service) RecordJoin(
+func (s *Calls) RecordJoin(
 	ctx context.Context, conversation string, start int64, starter, user string,
 ) (posted bool, _ error) {
 	chat, err := s.group(ctx, conversation)
@@ -78,7 +78,7 @@ func (s *Service) RecordJoin(
 	})
 }
 
-func (s *Service) postGroupCall(
+func (s *Calls) postGroupCall(
 	ctx context.Context, chat postdb.Conversation, start int64, starter string,
 ) (record postdb.Post, posted bool, _ error) {
 	i := slices.IndexFunc(chat.People, func(member person.Person) bool { return member.ID == starter })
@@ -92,13 +92,13 @@ func (s *Service) postGroupCall(
 		Kind:         postdb.KindCall,
 		Call:         &postdb.Call{Media: "audio", State: postdb.CallEnded, Start: start, People: []string{starter}},
 		Nonce:        "\x01call " + strconv.FormatInt(start, 10),
-		Tag:          &pendingPost{service: s, scope: scopeOf(chat)},
+		Tag:          &pendingPost{service: s.core, scope: scopeOf(chat)},
 	}).Wait(ctx)
 	return record, !repeated, err
 }
 
 // HasUnendedCall reports whether a group chat's last call has no recorded end, as after a restart of the server.
-func (s *Service) HasUnendedCall(ctx context.Context, conversation string) (bool, error) {
+func (s *Calls) HasUnendedCall(ctx context.Context, conversation string) (bool, error) {
 	chat, err := s.group(ctx, conversation)
 	if err != nil {
 		return false, err
@@ -112,7 +112,7 @@ func (s *Service) HasUnendedCall(ctx context.Context, conversation string) (bool
 
 // ResumeCall continues the record of a group chat's call that has not ended, when its room has opened again at start.
 // Without such a record, it does nothing.
-func (s *Service) ResumeCall(ctx context.Context, conversation string, start int64) error {
+func (s *Calls) ResumeCall(ctx context.Context, conversation string, start int64) error {
 	chat, err := s.group(ctx, conversation)
 	if err != nil {
 		return err
@@ -134,7 +134,7 @@ func (s *Service) ResumeCall(ctx context.Context, conversation string, start int
 }
 
 // RecordEnd notes that everybody had left a group chat's call at some time. It is idempotent.
-func (s *Service) RecordEnd(ctx context.Context, conversation string, at time.Time) error {
+func (s *Calls) RecordEnd(ctx context.Context, conversation string, at time.Time) error {
 	chat, err := s.group(ctx, conversation)
 	if err != nil {
 		return err
@@ -153,7 +153,7 @@ func (s *Service) RecordEnd(ctx context.Context, conversation string, at time.Ti
 }
 
 // reviseCall changes and publishes a call's record, unless its author has deleted it.
-func (s *Service) reviseCall(
+func (s *Calls) reviseCall(
 	ctx context.Context, chat postdb.Conversation, record postdb.Post, change func(*postdb.Call) (changed bool),
 ) error {
 	now, changed, err := s.store.ReviseCall(ctx, chat.ID, record.Seq, change)
@@ -167,7 +167,7 @@ func (s *Service) reviseCall(
 }
 
 // reportDeparted passes on that users are no longer members of a group chat.
-func (s *Service) reportDeparted(from postdb.Conversation, users []string) {
+func (s *core) reportDeparted(from postdb.Conversation, users []string) {
 	if from.Kind == postdb.Group && len(users) > 0 && s.OnDeparted != nil {
 		s.OnDeparted(from.ID.String(), users)
 	}

@@ -8,7 +8,7 @@ import (
 )
 
 // Scope returns the room, or else the member IDs, of a conversation that the caller may read.
-func (s *Service) Scope(
+func (s *core) Scope(
 	ctx context.Context, c caller.Caller, conversation string,
 ) (room string, users []string, err error) {
 	id, err := parseID(conversation)
@@ -20,14 +20,14 @@ func (s *Service) Scope(
 	return sc.room, sc.users, err
 }
 
-// Author returns a message's author and current text, as [Service.Message] does.
-func (s *Service) Author(ctx context.Context, conversation string, seq int) (user, text string, err error) {
+// Author returns a message's author and current text, as [core.Message] does.
+func (s *core) Author(ctx context.Context, conversation string, seq int) (user, text string, err error) {
 	post, err := s.Message(ctx, conversation, seq)
 	return post.From.ID, post.Text, err
 }
 
 // Message returns a message. A deleted one is not found. It does not check read access.
-func (s *Service) Message(ctx context.Context, conversation string, seq int) (postdb.Post, error) {
+func (s *core) Message(ctx context.Context, conversation string, seq int) (postdb.Post, error) {
 	id, err := parseID(conversation)
 	if err != nil {
 		return postdb.Post{}, err

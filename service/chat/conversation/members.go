@@ -51,7 +51,7 @@ func (in changeParams) departing(by string) []string {
 }
 
 // change renames a group, adds or removes members, leaves a conversation, or sets its notification level.
-func (s *Service) change(ctx context.Context, c caller.Caller, in changeParams) (caller.Continuation, error) {
+func (s *membership) change(ctx context.Context, c caller.Caller, in changeParams) (caller.Continuation, error) {
 	id, err := parseID(in.Conversation)
 	if err != nil {
 		return nil, err
@@ -122,7 +122,7 @@ func (s *Service) change(ctx context.Context, c caller.Caller, in changeParams) 
 }
 
 // mayRename refuses a user whom a member has blocked, since the name would reach that member.
-func (s *Service) mayRename(c caller.Caller, group postdb.Conversation) error {
+func (s *membership) mayRename(c caller.Caller, group postdb.Conversation) error {
 	for _, member := range group.People {
 		if s.Hub.FilterFor(member.ID).Drops(c.User.ID) {
 			return c.May(policy.Write, caller.Target{Recipient: member.ID})
@@ -137,7 +137,7 @@ func leftFrame(id postdb.ID) []byte {
 }
 
 // notifyMembers sends each user their own view of a changed group.
-func (s *Service) notifyMembers(ctx context.Context, c postdb.Conversation, users []string) {
+func (s *membership) notifyMembers(ctx context.Context, c postdb.Conversation, users []string) {
 	for _, user := range union(users...) {
 		view, member, err := s.store.Get(ctx, c.ID, user)
 		if err != nil && !errors.Is(err, postdb.ErrNotFound) { // a group is deleted when its last member leaves
@@ -179,7 +179,7 @@ func (in changeParams) checkRemoval(by string) error {
 }
 
 // announceRemovals dismisses the notifications of those who were removed, and posts a system message about each.
-func (s *Service) announceRemovals(
+func (s *membership) announceRemovals(
 	ctx context.Context,
 	c caller.Caller,
 	before, now postdb.Conversation,
@@ -196,7 +196,7 @@ func (s *Service) announceRemovals(
 			Text:         "Removed " + removed.Name + " from the group.",
 			Removed:      &removed,
 			Automatic:    true,
-			Tag:          &pendingPost{service: s, scope: scopeOf(now)},
+			Tag:          &pendingPost{service: s.core, scope: scopeOf(now)},
 		}).Wait(ctx)
 		if err != nil {
 			s.Log.Warn("failed to post the removal of a group member", "conversation", now.ID, "err", err)

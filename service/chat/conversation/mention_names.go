@@ -44,7 +44,7 @@ var reservedNames = []mention.Name{
 
 // parseMentions returns the names in a text, and the accounts among them that a private room does not admit. Only users
 // who may search for accounts can mention one that is neither present nor among their own names.
-func (s *Service) parseMentions(
+func (s *Sending) parseMentions(
 	ctx context.Context, c caller.Caller, sc scope, text string, own []mentionName,
 ) (matches []mention.Match, outsiders []string, err error) {
 	sites := mention.Sites(text)
@@ -74,7 +74,7 @@ func (s *Service) parseMentions(
 }
 
 // knownNames returns all that a text may mention.
-func (s *Service) knownNames(c caller.Caller, sc scope, own []mentionName, accounts []Account) []mention.Name {
+func (s *Sending) knownNames(c caller.Caller, sc scope, own []mentionName, accounts []Account) []mention.Name {
 	known := slices.Clone(reservedNames)
 	for id, name := range s.Groups.Names(c.Identity) {
 		known = append(known, mention.Name{ID: id, Text: name})

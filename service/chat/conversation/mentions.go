@@ -85,7 +85,7 @@ type resolution struct {
 }
 
 // resolveMentions finds whom a message mentions, and counts it against a newcomer's posting rate.
-func (s *Service) resolveMentions(
+func (s *Sending) resolveMentions(
 	ctx context.Context, c caller.Caller, sc scope, m mentioning,
 ) (resolved resolution, err error) {
 	var wanted []mention.Match
@@ -145,7 +145,7 @@ func appendNew[T comparable](all []T, one T) []T {
 
 // refusal returns why the caller cannot mention id in a conversation, or "". In a room only a host can mention
 // everybody; the access of mentioned users is checked on delivery.
-func (s *Service) refusal(c caller.Caller, sc scope, id string) string {
+func (s *Sending) refusal(c caller.Caller, sc scope, id string) string {
 	switch {
 	case isEverybody(id):
 		if sc.kind == postdb.Room && !sc.isModeratedBy(c) {
@@ -164,7 +164,7 @@ func (s *Service) refusal(c caller.Caller, sc scope, id string) string {
 // effectiveMentions returns the mentions that a message stores, and the members of the user groups among them. In a
 // group only its members count, and postdb.Everyone expands to all of them. Users who have blocked the sender are left
 // out.
-func (s *Service) effectiveMentions(c caller.Caller, sc scope, mentions []string) (named, members []string) {
+func (s *Sending) effectiveMentions(c caller.Caller, sc scope, mentions []string) (named, members []string) {
 	if sc.kind != postdb.Room && slices.Contains(mentions, postdb.Everyone) {
 		mentions = sc.users
 	}
@@ -183,7 +183,7 @@ func (s *Service) effectiveMentions(c caller.Caller, sc scope, mentions []string
 
 // whoIsHere returns the users whom postdb.Here mentions. If the other nodes cannot be asked, their users are still
 // notified, but the message does not stay in their count of mentions.
-func (s *Service) whoIsHere(ctx context.Context, c caller.Caller, sc scope) []string {
+func (s *Sending) whoIsHere(ctx context.Context, c caller.Caller, sc scope) []string {
 	users, err := s.Online(ctx)
 	if err != nil {
 		for _, client := range s.Hub.All() {
@@ -197,7 +197,7 @@ func (s *Service) whoIsHere(ctx context.Context, c caller.Caller, sc scope) []st
 }
 
 // authorOf returns the author of the message that a reply refers to, or "" if that is unknown.
-func (s *Service) authorOf(ctx context.Context, id postdb.ID, seq int) (user string) {
+func (s *Sending) authorOf(ctx context.Context, id postdb.ID, seq int) (user string) {
 	if seq <= 0 {
 		return ""
 	}
@@ -212,7 +212,7 @@ func (s *Service) authorOf(ctx context.Context, id postdb.ID, seq int) (user str
 }
 
 // toMentioned addresses an event in a room also to those whom the message mentions, who may not have opened the room.
-func (s *Service) toMentioned(e *event, mentions []string) {
+func (s *core) toMentioned(e *event, mentions []string) {
 	if e.Room == "" {
 		return
 	}

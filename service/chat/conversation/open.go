@@ -35,7 +35,7 @@ func (in openParams) Escalation(caller.Caller) policy.Action {
 func (in openParams) Weight() int { return min(len(in.Users), postdb.MaxMembers) }
 
 // open returns a direct or room conversation, or creates a group of up to 50 members.
-func (s *Service) open(ctx context.Context, c caller.Caller, in openParams) (caller.Continuation, error) {
+func (s *membership) open(ctx context.Context, c caller.Caller, in openParams) (caller.Continuation, error) {
 	user, users, name := in.User, in.Users, in.Name
 	d, err := s.deviceOf(c)
 	if err != nil {
@@ -88,7 +88,7 @@ func checkGroup(name string, users []string) error {
 	return nil
 }
 
-func (s *Service) openRoom(ctx context.Context, c caller.Caller, d *device, name string) (any, error) {
+func (s *membership) openRoom(ctx context.Context, c caller.Caller, d *device, name string) (any, error) {
 	room, persistent := s.Rooms.ConversationOf(name)
 	if !persistent {
 		return nil, wire.NotFound("room not found")
@@ -107,7 +107,7 @@ func (s *Service) openRoom(ctx context.Context, c caller.Caller, d *device, name
 }
 
 // describe returns a conversation that the caller may read, as a result.
-func (s *Service) describe(ctx context.Context, c caller.Caller, id postdb.ID) (any, error) {
+func (s *core) describe(ctx context.Context, c caller.Caller, id postdb.ID) (any, error) {
 	found, err := s.find(ctx, c, id)
 	if err != nil {
 		return nil, err
@@ -119,7 +119,7 @@ func (s *Service) describe(ctx context.Context, c caller.Caller, id postdb.ID) (
 	return conversationResult{conversationOnWire(one[0])}, nil
 }
 
-func (s *Service) openDirect(ctx context.Context, c caller.Caller, user string) (any, error) {
+func (s *membership) openDirect(ctx context.Context, c caller.Caller, user string) (any, error) {
 	found, persisted, err := s.direct(ctx, caller.PersonOf(c.Identity), user, c.QuotaKey.Network)
 	switch {
 	case err != nil:
@@ -131,7 +131,7 @@ func (s *Service) openDirect(ctx context.Context, c caller.Caller, user string) 
 }
 
 // resolveUsers looks up users by ID. An unknown ID is an error, so that groups cannot be filled with nonexistent users.
-func (s *Service) resolveUsers(ctx context.Context, users []string) ([]person.Person, error) {
+func (s *membership) resolveUsers(ctx context.Context, users []string) ([]person.Person, error) {
 	known, err := storage.ReadValue(ctx, s.Storage, func(q storage.Querier) (map[string]person.Seen, error) {
 		return person.GetAll(ctx, q, users)
 	})
@@ -152,7 +152,7 @@ func (s *Service) resolveUsers(ctx context.Context, users []string) ([]person.Pe
 	return found, nil
 }
 
-func (s *Service) openGroup(ctx context.Context, c caller.Caller, users []string, name string) (any, error) {
+func (s *membership) openGroup(ctx context.Context, c caller.Caller, users []string, name string) (any, error) {
 	with, err := s.resolveUsers(ctx, users)
 	if err != nil {
 		return nil, err

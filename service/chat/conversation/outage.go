@@ -38,7 +38,7 @@ const (
 // outageBuffer buffers messages during a database outage and persists them in order afterwards. It is safe for
 // concurrent use.
 type outageBuffer struct {
-	service *Service
+	service *core
 	space   *quota.Pool
 	queue   *behind.Queue[*pendingPost]
 
@@ -108,7 +108,7 @@ func (o *outageBuffer) recentlyFailed() bool {
 	return time.Since(o.failedAt) < retryInterval
 }
 
-func newOutageBuffer(s *Service) *outageBuffer {
+func newOutageBuffer(s *core) *outageBuffer {
 	written, _ := lru.New[idempotencyKey, postOutcome](resultCacheSize) // fails only for sizes below 1
 	lastPosted, _ := lru.New[int64, time.Time](resultCacheSize)
 	o := &outageBuffer{
@@ -134,7 +134,7 @@ func (o *outageBuffer) active() bool {
 }
 
 // Buffered returns the number of messages waiting for the database.
-func (s *Service) Buffered() int { return s.outage.queue.Len() }
+func (s *core) Buffered() int { return s.outage.queue.Len() }
 
 func (p *pendingPost) bufferedSize() int { return bufferedOverhead + len(p.draft.Text) }
 

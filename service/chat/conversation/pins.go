@@ -17,7 +17,7 @@ type pinParams struct {
 }
 
 // pin pins or unpins a message, up to 50 in a conversation. In a room it is for hosts and server moderators.
-func (s *Service) pin(ctx context.Context, c caller.Caller, in pinParams) (caller.Continuation, error) {
+func (s *editor) pin(ctx context.Context, c caller.Caller, in pinParams) (caller.Continuation, error) {
 	id, err := parseID(in.Conversation)
 	if err != nil {
 		return nil, err
@@ -54,7 +54,7 @@ type pinsResult struct {
 }
 
 // pins returns a conversation's pinned messages.
-func (s *Service) pins(ctx context.Context, c caller.Caller, in pinsParams) (caller.Continuation, error) {
+func (s *editor) pins(ctx context.Context, c caller.Caller, in pinsParams) (caller.Continuation, error) {
 	id, err := parseID(in.Conversation)
 	if err != nil {
 		return nil, err

@@ -19,7 +19,7 @@ func TestPostRateLimitIsPerNetwork(t *testing.T) {
 		return caller.Caller{Received: now, QuotaKey: quota.Key{Network: quota.Network(netip.MustParseAddr(address))}}
 	}
 	for name, text := range map[string]string{"many": "x", "long": strings.Repeat("x", 1<<20)} {
-		s := &Service{
+		s := &core{
 			postLimit: quota.NewNetworkLimiter(time.Second/postsPerSecond, postBurst),
 			byteLimit: quota.NewNetworkLimiter(time.Second/(bytesPerDay/secondsPerDay), bytesPerDay),
 		}

@@ -36,7 +36,7 @@ const (
 
 // previewer adds link previews to messages in the background. A preview arrives as a message update.
 type previewer struct {
-	service    *Service
+	service    *core
 	permits    *quota.Pool
 	fetchLimit *quota.NetworkLimiter
 	imageLimit *quota.NetworkLimiter
@@ -50,7 +50,7 @@ type previewJob struct {
 	sc           scope
 }
 
-func newPreviewer(s *Service) *previewer {
+func newPreviewer(s *core) *previewer {
 	return &previewer{
 		service: s, permits: quota.NewPool(maxConcurrentPreviews),
 		fetchLimit: quota.NewNetworkLimiter(time.Minute/previewsPerMinute, previewBurst),
@@ -101,7 +101,7 @@ func (p *previewer) fetch(job previewJob) {
 
 // removePreview permanently removes the link preview from one of the caller's messages. Room hosts can do so for any
 // message.
-func (s *Service) removePreview(ctx context.Context, c caller.Caller, in seqParams) (caller.Continuation, error) {
+func (s *editor) removePreview(ctx context.Context, c caller.Caller, in seqParams) (caller.Continuation, error) {
 	id, err := parseID(in.Conversation)
 	if err != nil {
 		return nil, err
@@ -119,7 +119,7 @@ func (s *Service) removePreview(ctx context.Context, c caller.Caller, in seqPara
 
 // ServeLink serves a link preview's image without authentication, rate limited by network. The content at a path never
 // changes.
-func (s *Service) ServeLink(w http.ResponseWriter, r *http.Request, network netip.Prefix) {
+func (s *core) ServeLink(w http.ResponseWriter, r *http.Request, network netip.Prefix) {
 	w.Header().Set("Cache-Control", "no-store")
 	if s.previews.imageLimit.Admit(time.Now(), network) > 0 {
 		http.Error(w, "too many requests", http.StatusTooManyRequests)

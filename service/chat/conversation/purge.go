@@ -69,13 +69,13 @@ type purgeResult struct {
 
 // purgeMessages deletes a user's recent messages in rooms with their files, and the user's reactions to messages of
 // that period. It is for a room's hosts and server moderators, unless the user ranks above them.
-func (s *Service) purgeMessages(ctx context.Context, c caller.Caller, in purgeParams) (caller.Continuation, error) {
+func (s *editor) purgeMessages(ctx context.Context, c caller.Caller, in purgeParams) (caller.Continuation, error) {
 	return s.purge(ctx, c, in.purgeRange, postdb.Purge{Users: []string{in.User}, Limit: maxPurged}, maxPurged)
 }
 
 // purgeUsers deletes the recent messages of several users, and their reactions of any age. Without `room` it also
 // covers group chats, and withdraws the conversations that they have begun and nobody else has written in.
-func (s *Service) purgeUsers(ctx context.Context, c caller.Caller, in purgeUsersParams) (caller.Continuation, error) {
+func (s *editor) purgeUsers(ctx context.Context, c caller.Caller, in purgeUsersParams) (caller.Continuation, error) {
 	if n := len(in.Users); n < 1 || n > maxPurgedUsers {
 		return nil, wire.Invalid("users has %d users, must have 1 to %d", n, maxPurgedUsers)
 	}
@@ -84,7 +84,7 @@ func (s *Service) purgeUsers(ctx context.Context, c caller.Caller, in purgeUsers
 }
 
 // purge checks and runs a purge. Clients get the first `announced` messages one by one.
-func (s *Service) purge(
+func (s *editor) purge(
 	ctx context.Context, c caller.Caller, in purgeRange, purge postdb.Purge, announced int,
 ) (caller.Continuation, error) {
 	for _, user := range purge.Users {
@@ -117,7 +117,7 @@ func (s *Service) purge(
 			defer s.OnFilesReleased()
 		}
 		run := purgeRun{
-			service: s, by: c.Identity, toAnnounce: announced,
+			service: s.core, by: c.Identity, toAnnounce: announced,
 			in: make(map[postdb.ID]*purgedIn), logged: make(map[[2]string]bool),
 		}
 		defer run.finish()
@@ -133,7 +133,7 @@ func (s *Service) purge(
 }
 
 // publishWithdrawn takes deleted conversations from their members' lists and devices.
-func (s *Service) publishWithdrawn(gone []postdb.Conversation) {
+func (s *editor) publishWithdrawn(gone []postdb.Conversation) {
 	for _, c := range gone {
 		users := scopeOf(c).users
 		s.reportDeparted(c, users)
@@ -148,7 +148,7 @@ func (s *Service) publishWithdrawn(gone []postdb.Conversation) {
 type purgeRun struct {
 	purgeResult
 
-	service    *Service
+	service    *core
 	by         identity.Identity
 	toAnnounce int // messages that may still be sent one by one
 	in         map[postdb.ID]*purgedIn

@@ -26,7 +26,7 @@ type conversationsParams struct {
 }
 
 // list returns the caller's conversations and subscribes the client to their new messages.
-func (s *Service) list(ctx context.Context, c caller.Caller, in conversationsParams) (caller.Continuation, error) {
+func (s *Reading) list(ctx context.Context, c caller.Caller, in conversationsParams) (caller.Continuation, error) {
 	d, err := s.deviceOf(c)
 	if err != nil {
 		return nil, err
@@ -52,7 +52,7 @@ func (s *Service) list(ctx context.Context, c caller.Caller, in conversationsPar
 	}, nil
 }
 
-func (s *Service) findListed(
+func (s *Reading) findListed(
 	ctx context.Context, c caller.Caller, in conversationsParams,
 ) ([]postdb.Conversation, error) {
 	if in.Conversation != nil {
@@ -92,7 +92,7 @@ type postsParams struct {
 }
 
 // read returns a page of a conversation's messages, oldest first. Without a cursor it returns the newest page.
-func (s *Service) read(ctx context.Context, c caller.Caller, in postsParams) (caller.Continuation, error) {
+func (s *Reading) read(ctx context.Context, c caller.Caller, in postsParams) (caller.Continuation, error) {
 	q := postdb.Query{
 		Before: in.Before, After: in.After, Around: in.Around, Changed: in.Changed, SkipPurged: in.SkipPurged,
 	}
@@ -138,7 +138,7 @@ type searchParams struct {
 }
 
 // search finds messages in all conversations that the caller may read, newest first.
-func (s *Service) search(ctx context.Context, c caller.Caller, in searchParams) (caller.Continuation, error) {
+func (s *Reading) search(ctx context.Context, c caller.Caller, in searchParams) (caller.Continuation, error) {
 	q := postdb.Search{Who: c.User.ID, Text: in.Text, From: in.From, Before: in.Before}
 	var err error
 	if q.Limit, err = pageSize(in.Limit); err != nil {

@@ -10,7 +10,7 @@ import (
 )
 
 // markRead marks all messages up to `seq` as read and notifies the user's other devices.
-func (s *Service) markRead(ctx context.Context, c caller.Caller, in seqParams) (caller.Continuation, error) {
+func (s *Reading) markRead(ctx context.Context, c caller.Caller, in seqParams) (caller.Continuation, error) {
 	id, err := parseID(in.Conversation)
 	if err != nil {
 		return nil, err
@@ -35,7 +35,7 @@ func (s *Service) markRead(ctx context.Context, c caller.Caller, in seqParams) (
 }
 
 // publishRead notifies the caller's other devices of a read position.
-func (s *Service) publishRead(c caller.Caller, id postdb.ID, state readEvent) {
+func (s *Reading) publishRead(c caller.Caller, id postdb.ID, state readEvent) {
 	state.Conversation = id.String()
 	s.publish(online.NoSender, event{
 		Conversation: id, Users: []string{c.User.ID}, Except: c.Session, Frame: noticeRead.Frame(state),
@@ -43,7 +43,7 @@ func (s *Service) publishRead(c caller.Caller, id postdb.ID, state readEvent) {
 }
 
 // markUnread marks the message `seq` and all later ones as unread, and notifies the user's other devices.
-func (s *Service) markUnread(ctx context.Context, c caller.Caller, in seqParams) (caller.Continuation, error) {
+func (s *Reading) markUnread(ctx context.Context, c caller.Caller, in seqParams) (caller.Continuation, error) {
 	id, err := parseID(in.Conversation)
 	if err != nil {
 		return nil, err
@@ -72,7 +72,7 @@ func (s *Service) markUnread(ctx context.Context, c caller.Caller, in seqParams)
 }
 
 // readAll marks all of the caller's conversations as read, and notifies the user's other devices.
-func (s *Service) readAll(ctx context.Context, c caller.Caller, _ struct{}) (caller.Continuation, error) {
+func (s *Reading) readAll(ctx context.Context, c caller.Caller, _ struct{}) (caller.Continuation, error) {
 	if err := s.admit(c, ""); err != nil {
 		return nil, err
 	}
@@ -116,7 +116,7 @@ type mentionsResult struct {
 
 // mentions returns the recent messages that mention the caller or reply to them, in all conversations that they may
 // read.
-func (s *Service) mentions(ctx context.Context, c caller.Caller, in mentionsParams) (caller.Continuation, error) {
+func (s *Reading) mentions(ctx context.Context, c caller.Caller, in mentionsParams) (caller.Continuation, error) {
 	limit, err := pageSize(in.Limit)
 	if err != nil {
 		return nil, err

@@ -24,7 +24,7 @@ type reader struct {
 	filterOf func(user string) online.Filter
 }
 
-func (s *Service) readerOf(user string) reader {
+func (s *core) readerOf(user string) reader {
 	return reader{
 		user: user, filter: s.Hub.FilterFor(user), groups: s.Groups, members: make(map[string][]string),
 		filterOf: s.Hub.FilterFor,
@@ -32,7 +32,7 @@ func (s *Service) readerOf(user string) reader {
 }
 
 // readerIn returns a reader for the messages of one conversation.
-func (s *Service) readerIn(sc scope, who identity.Identity) reader {
+func (s *core) readerIn(sc scope, who identity.Identity) reader {
 	return s.readerOf(who.User.ID).in(sc, who)
 }
 

@@ -19,9 +19,9 @@ type Recording struct {
 }
 
 // PostRecording posts a recording to its room's conversation. It is idempotent.
-func (s *Service) PostRecording(ctx context.Context, r Recording) error {
+func (s *RoomChat) PostRecording(ctx context.Context, r Recording) error {
 	s.syncWebhooks(ctx, r.Room)
-	p := &pendingPost{service: s, scope: scope{kind: postdb.Room, room: r.Room}}
+	p := &pendingPost{service: s.core, scope: scope{kind: postdb.Room, room: r.Room}}
 	_, _, err := s.store.Append(postdb.Draft{
 		Conversation: postdb.ID(r.Conversation),
 		From:         r.From,
@@ -35,7 +35,7 @@ func (s *Service) PostRecording(ctx context.Context, r Recording) error {
 
 // FinishTranscript sets the state of a recording's transcript, makes it searchable, and publishes the changed message.
 // It does nothing if that was deleted.
-func (s *Service) FinishTranscript(ctx context.Context, file, state string) error {
+func (s *RoomChat) FinishTranscript(ctx context.Context, file, state string) error {
 	post, room, err := s.store.FinishTranscript(ctx, file, state)
 	if errors.Is(err, postdb.ErrNotFound) || errors.Is(err, filedb.ErrNotFound) {
 		return nil

@@ -23,7 +23,7 @@ func refusal(what string) error {
 
 // mayMessage returns an error if a user refuses direct messages and has never written to the caller. Only then does it
 // read the database, so during an outage it fails closed.
-func (s *Service) mayMessage(ctx context.Context, c caller.Caller, to string) error {
+func (s *core) mayMessage(ctx context.Context, c caller.Caller, to string) error {
 	if refuses, _ := s.Privacy.Refusals(to); !refuses || isExempt(c, to) {
 		return nil
 	}
@@ -34,7 +34,7 @@ func (s *Service) mayMessage(ctx context.Context, c caller.Caller, to string) er
 }
 
 // mayAdd returns an error unless the caller may add all the users to a group chat.
-func (s *Service) mayAdd(c caller.Caller, users []string) error {
+func (s *core) mayAdd(c caller.Caller, users []string) error {
 	for _, user := range users {
 		if err := c.May(policy.Whisper, caller.Target{Recipient: user}); err != nil {
 			return err

@@ -36,12 +36,12 @@ type registration struct {
 
 // registrar persists access token users when they first connect, so that others can message them.
 type registrar struct {
-	service *Service
+	service *core
 	queue   *behind.Queue[registration]
 	limiter *quota.NetworkLimiter
 }
 
-func newRegistrar(s *Service) *registrar {
+func newRegistrar(s *core) *registrar {
 	r := &registrar{service: s, limiter: quota.NewNetworkLimiter(time.Second/newUsersPerSecond, newUserBurst)}
 	r.queue = behind.New(s.Queues, behind.Config[registration]{
 		Name: "connected users", DB: s.Storage, Limit: registrarQueueSize, Batch: registrarBatchSize, Expendable: true,
@@ -53,7 +53,7 @@ func newRegistrar(s *Service) *registrar {
 
 // RegisterUser is called on connect, before the response is sent. Accounts are already persisted, and guests are
 // persisted with their first message.
-func (s *Service) RegisterUser(ctx context.Context, who identity.Identity, from netip.Prefix) {
+func (s *core) RegisterUser(ctx context.Context, who identity.Identity, from netip.Prefix) {
 	if who.Guest || who.Device != "" {
 		return
 	}

@@ -11,7 +11,7 @@ import (
 )
 
 // IsPersistent reports whether a room's chat messages are stored in a conversation.
-func (s *Service) IsPersistent(room string) bool {
+func (s *core) IsPersistent(room string) bool {
 	_, persistent := s.Rooms.ConversationOf(room)
 	return persistent
 }
@@ -37,7 +37,7 @@ func chatID(o postObject) string {
 }
 
 // Chat serves the chat method for a persistent room.
-func (s *Service) Chat(c caller.Caller, room, text, nonce string) (caller.Continuation, error) {
+func (s *RoomChat) Chat(c caller.Caller, room, text, nonce string) (caller.Continuation, error) {
 	found, persistent := s.Rooms.ConversationOf(room)
 	if !persistent {
 		return nil, wire.NotFound("room not found")
@@ -63,7 +63,7 @@ func (s *Service) Chat(c caller.Caller, room, text, nonce string) (caller.Contin
 }
 
 // History serves the history method for a persistent room. before and after may be nil.
-func (s *Service) History(ctx context.Context, room string, before, after *int, limit int) caller.Continuation {
+func (s *RoomChat) History(ctx context.Context, room string, before, after *int, limit int) caller.Continuation {
 	return func() (any, error) {
 		found, persistent := s.Rooms.ConversationOf(room)
 		if !persistent {

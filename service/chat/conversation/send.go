@@ -19,7 +19,7 @@ import (
 
 // pendingPost is a message being stored and delivered.
 type pendingPost struct {
-	service *Service
+	service *core
 	from    caller.Caller
 	device  *device
 	draft   postdb.Draft
@@ -40,7 +40,7 @@ type pendingPost struct {
 }
 
 // newPendingPost validates a message.
-func (s *Service) newPendingPost(c caller.Caller, text, nonce string, files ...string) (*pendingPost, error) {
+func (s *Sending) newPendingPost(c caller.Caller, text, nonce string, files ...string) (*pendingPost, error) {
 	d, err := s.deviceOf(c)
 	if err != nil {
 		return nil, err
@@ -55,7 +55,7 @@ func (s *Service) newPendingPost(c caller.Caller, text, nonce string, files ...s
 		// The write may be retried, so it needs a nonce. Client nonces cannot have this prefix.
 		nonce = "\x01" + rand.Text()
 	}
-	p := &pendingPost{service: s, from: c, device: d}
+	p := &pendingPost{service: s.core, from: c, device: d}
 	p.draft = postdb.Draft{
 		From:      caller.PersonOf(c.Identity),
 		Kind:      postdb.KindText,
@@ -120,12 +120,12 @@ func (p *pendingPost) persist(ctx context.Context, queued func()) (postOutcome, 
 }
 
 // writeOutbox queues deliveries for new messages, in the same transaction.
-func (s *Service) writeOutbox(ctx context.Context, q storage.Querier, posts []postdb.Post) error {
+func (s *core) writeOutbox(ctx context.Context, q storage.Querier, posts []postdb.Post) error {
 	return errors.Join(s.enqueueWhispers(ctx, q, posts), s.enqueueWebhooks(ctx, q, posts))
 }
 
 // enqueueWhispers records direct messages that no device has acknowledged yet.
-func (s *Service) enqueueWhispers(ctx context.Context, q storage.Querier, posts []postdb.Post) error {
+func (s *core) enqueueWhispers(ctx context.Context, q storage.Querier, posts []postdb.Post) error {
 	var whispers []whisper.Whisper
 	for _, post := range posts {
 		if p, ok := post.Tag.(*pendingPost); ok && p.whisper != nil && !p.delivered.Load() {
@@ -136,7 +136,7 @@ func (s *Service) enqueueWhispers(ctx context.Context, q storage.Querier, posts 
 }
 
 // committed publishes new messages. The store calls it in each conversation's order.
-func (s *Service) committed(posts []postdb.Post) {
+func (s *core) committed(posts []postdb.Post) {
 	s.wakeWebhooks()
 	for _, post := range posts {
 		if p, ok := post.Tag.(*pendingPost); ok {
@@ -209,7 +209,7 @@ type postParams struct {
 }
 
 // post sends a message to a conversation.
-func (s *Service) post(_ context.Context, c caller.Caller, in postParams) (caller.Continuation, error) {
+func (s *Sending) post(_ context.Context, c caller.Caller, in postParams) (caller.Continuation, error) {
 	id, err := parseID(in.Conversation)
 	if err != nil {
 		return nil, err
@@ -277,7 +277,7 @@ func (p *pendingPost) postDirect(ctx context.Context) (any, error) {
 }
 
 // Whisper serves the whisper method: a direct message whose result reports delivery.
-func (s *Service) Whisper(c caller.Caller, to, text, nonce string, files []string) (caller.Continuation, error) {
+func (s *Sending) Whisper(c caller.Caller, to, text, nonce string, files []string) (caller.Continuation, error) {
 	if err := checkFiles(files); err != nil {
 		return nil, err
 	}
@@ -398,7 +398,7 @@ func (sc scope) other(than string) string {
 }
 
 // introduce notifies the members of a conversation that has no messages yet, on behalf of a user.
-func (s *Service) introduce(ctx context.Context, by string, c postdb.Conversation) {
+func (s *core) introduce(ctx context.Context, by string, c postdb.Conversation) {
 	if c.Last > 0 || c.Kind == postdb.Room {
 		return
 	}

@@ -79,8 +79,39 @@ const (
 	unknownUsersPerSecond = 1
 )
 
-// Service serves conversations to this node's clients. It is safe for concurrent use.
+// Service serves conversations to this node's clients, in one part for each job. All are safe for concurrent use.
 type Service struct {
+	*core
+
+	Sending  *Sending
+	Reading  *Reading
+	Calls    *Calls
+	RoomChat *RoomChat
+
+	editor     *editor
+	membership *membership
+}
+
+// Sending accepts new messages.
+type Sending struct{ *core }
+
+// Reading lists conversations and their messages, and tracks what each user has read.
+type Reading struct{ *core }
+
+// Calls records calls in the conversations of those who took part.
+type Calls struct{ *core }
+
+// RoomChat serves a persistent room's conversation to the room's other features.
+type RoomChat struct{ *Sending }
+
+// editor changes and deletes messages.
+type editor struct{ *Sending }
+
+// membership opens conversations, and changes who is in them.
+type membership struct{ *core }
+
+// core is what all parts share: the store, the access checks, and the delivery to clients.
+type core struct {
 	Config
 
 	ctx       context.Context
@@ -107,7 +138,7 @@ type Service struct {
 
 // New returns a Service that runs until ctx is done.
 func New(ctx context.Context, cfg Config) *Service {
-	s := &Service{
+	s := &core{
 		Config:           cfg,
 		ctx:              ctx,
 		audience:         newAudience(),
@@ -139,14 +170,18 @@ func New(ctx context.Context, cfg Config) *Service {
 	s.Tasks.Loop(s.ctx, s.activityLoop)
 	s.Tasks.Loop(s.ctx, func() { s.outage.queue.Run(ctx) })
 	s.Tasks.Loop(s.ctx, func() { s.registrar.queue.Run(ctx) })
-	return s
+	sending := &Sending{s}
+	return &Service{
+		core: s, Sending: sending, Reading: &Reading{s}, Calls: &Calls{s}, RoomChat: &RoomChat{sending},
+		editor: &editor{sending}, membership: &membership{s},
+	}
 }
 
 // Store returns the underlying message store.
-func (s *Service) Store() *postdb.Store { return s.store }
+func (s *core) Store() *postdb.Store { return s.store }
 
 // EraseUser deletes the messages of a user whose account is being deleted; see [postdb.Store.EraseUser].
-func (s *Service) EraseUser(ctx context.Context, who string) error {
+func (s *core) EraseUser(ctx context.Context, who string) error {
 	s.storingCalls.Lock()
 	s.Queues.Fence(who)
 	s.storingCalls.Unlock()
@@ -154,7 +189,7 @@ func (s *Service) EraseUser(ctx context.Context, who string) error {
 }
 
 // admit charges a message or other change to the rate limits of the caller's network.
-func (s *Service) admit(c caller.Caller, text string) error {
+func (s *core) admit(c caller.Caller, text string) error {
 	now := c.Received
 	if wait := s.postLimit.Admit(now, c.QuotaKey.Network); wait > 0 {
 		return wire.RateLimited(wait)

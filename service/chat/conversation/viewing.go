@@ -19,7 +19,7 @@ type lookingParams struct {
 
 // looking records which conversation the user is viewing on this connection, until the next `looking`. It can be sent
 // as a notification.
-func (s *Service) looking(_ context.Context, c caller.Caller, in lookingParams) (caller.Continuation, error) {
+func (s *Reading) looking(_ context.Context, c caller.Caller, in lookingParams) (caller.Continuation, error) {
 	id := postdb.ID(0)
 	if in.Conversation != nil {
 		var err error
@@ -36,7 +36,7 @@ func (s *Service) looking(_ context.Context, c caller.Caller, in lookingParams) 
 }
 
 // IsViewing reports whether a user is viewing a conversation on a connection to this node.
-func (s *Service) IsViewing(user string, id postdb.ID) bool {
+func (s *Reading) IsViewing(user string, id postdb.ID) bool {
 	return slices.ContainsFunc(s.Hub.Of(user), func(c *online.Client) bool {
 		d := s.audience.device(c.Session)
 		return d != nil && d.viewing.Load() == int64(id)
@@ -44,12 +44,12 @@ func (s *Service) IsViewing(user string, id postdb.ID) bool {
 }
 
 // NotifyUser sends a notification to all of a user's connections except one session. It does not block.
-func (s *Service) NotifyUser(user, except string, frame []byte) {
+func (s *Reading) NotifyUser(user, except string, frame []byte) {
 	s.publish(online.NoSender, event{Users: []string{user}, Except: except, Frame: frame})
 }
 
 // View returns a user's view of a conversation, or false if they may not read it.
-func (s *Service) View(ctx context.Context, who identity.Identity, id postdb.ID) (postdb.Conversation, bool, error) {
+func (s *Reading) View(ctx context.Context, who identity.Identity, id postdb.ID) (postdb.Conversation, bool, error) {
 	found, err := s.find(ctx, caller.Caller{Identity: who}, id)
 	if _, refused := errors.AsType[*wire.Error](err); refused {
 		return found, false, nil
@@ -70,7 +70,7 @@ type Digest struct {
 const maxDigestPosts = 3
 
 // IsAllBlocked reports whether a user's blocks leave nothing to notify them of in a conversation that View returned.
-func (s *Service) IsAllBlocked(ctx context.Context, who identity.Identity, found postdb.Conversation) (bool, error) {
+func (s *Reading) IsAllBlocked(ctx context.Context, who identity.Identity, found postdb.Conversation) (bool, error) {
 	if s.readerOf(who.User.ID).filter.IsEmpty() {
 		return false, nil
 	}
@@ -79,7 +79,7 @@ func (s *Service) IsAllBlocked(ctx context.Context, who identity.Identity, found
 }
 
 // news returns the user's unread messages in a conversation, filtered by their notification level and blocks.
-func (s *Service) news(ctx context.Context, who identity.Identity, found postdb.Conversation) ([]postdb.Post, error) {
+func (s *Reading) news(ctx context.Context, who identity.Identity, found postdb.Conversation) ([]postdb.Post, error) {
 	unread, err := s.store.UnreadMentions(ctx, found, who.User.ID, maxDigestPosts)
 	if err != nil {
 		return nil, err
@@ -105,7 +105,7 @@ func (s *Service) news(ctx context.Context, who identity.Identity, found postdb.
 }
 
 // UnreadDigest returns what a notification about a conversation shows.
-func (s *Service) UnreadDigest(ctx context.Context, who identity.Identity, id postdb.ID) (any, error) {
+func (s *Reading) UnreadDigest(ctx context.Context, who identity.Identity, id postdb.ID) (any, error) {
 	found, err := s.find(ctx, caller.Caller{Identity: who}, id)
 	if err != nil {
 		return nil, err

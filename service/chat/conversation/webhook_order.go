@@ -13,7 +13,7 @@ const awaitStoredTimeout = 2 * time.Second
 // AwaitStored waits until the messages that a session has sent to rooms are stored. Call it before
 // the session leaves its room, so that message.created precedes participant.left for a client that
 // does not wait for responses. It returns immediately unless a webhook receiver gets both.
-func (s *Service) AwaitStored(session string) {
+func (s *core) AwaitStored(session string) {
 	if s.WebhookOrder == nil || !s.WebhookOrder.OrdersMessages() {
 		return
 	}
@@ -52,14 +52,14 @@ func (d *device) beginStoring() (done func()) {
 }
 
 // syncWebhooks waits until a room's earlier webhook events are committed.
-func (s *Service) syncWebhooks(ctx context.Context, room string) {
+func (s *core) syncWebhooks(ctx context.Context, room string) {
 	if s.WebhookOrder != nil {
 		s.WebhookOrder.Sync(ctx, room)
 	}
 }
 
 // syncWebhooksOf calls syncWebhooks once for each room that one of the messages is for.
-func (s *Service) syncWebhooksOf(messages []*pendingPost) {
+func (s *core) syncWebhooksOf(messages []*pendingPost) {
 	synced := make(map[string]bool)
 	for _, p := range messages {
 		if p.scope.kind == postdb.Room && !synced[p.scope.room] {

@@ -10,7 +10,7 @@ import (
 )
 
 // enqueueWebhooks queues webhook events for room messages.
-func (s *Service) enqueueWebhooks(ctx context.Context, q storage.Querier, posts []postdb.Post) error {
+func (s *core) enqueueWebhooks(ctx context.Context, q storage.Querier, posts []postdb.Post) error {
 	if s.WebhookQueue == nil {
 		return nil
 	}
@@ -27,7 +27,7 @@ func (s *Service) enqueueWebhooks(ctx context.Context, q storage.Querier, posts 
 }
 
 // enqueueRevision queues the webhook event for an edited or deleted message of a room, in the same transaction.
-func (s *Service) enqueueRevision(ctx context.Context, q storage.Querier, post postdb.Post, by string) error {
+func (s *core) enqueueRevision(ctx context.Context, q storage.Querier, post postdb.Post, by string) error {
 	if s.WebhookQueue == nil || !s.WebhookQueue.WantsRevisions() {
 		return nil
 	}
@@ -50,7 +50,7 @@ func (s *Service) enqueueRevision(ctx context.Context, q storage.Querier, post p
 }
 
 // wakeWebhooks starts the delivery of committed webhook events.
-func (s *Service) wakeWebhooks() {
+func (s *core) wakeWebhooks() {
 	if s.WebhookQueue != nil {
 		s.WebhookQueue.Wake()
 	}

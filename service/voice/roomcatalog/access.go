@@ -18,9 +18,13 @@ type Viewer = caller.Viewer
 // notifications all go through it. e is nil for an ephemeral room, whose bans and lock live in the
 // room itself and apply to joins only.
 func accessTo(name string, e *entry, v Viewer) policy.Admission {
+	return policy.Admit(doorTo(name, e, v))
+}
+
+func doorTo(name string, e *entry, v Viewer) policy.Door {
 	door := policy.Door{Covered: v.Grants.MayEnter(name), Guest: v.Guest}
 	if e == nil {
-		return policy.Admit(door)
+		return door
 	}
 	door.Banned, door.Level = e.bans(v.Identity, v.Network), levelOfEnter(e.Enter)
 	door.Covered = door.Covered && !e.hasRevoked(v.Identity)
@@ -33,7 +37,7 @@ func accessTo(name string, e *entry, v Viewer) policy.Admission {
 	default:
 		door.Invited = member || v.Grants.Admin || e.isNamedBy(v.Grants)
 	}
-	return policy.Admit(door)
+	return door
 }
 
 func levelOfEnter(enter string) policy.Level {
@@ -97,14 +101,14 @@ func isListedFor(name string, e *entry, v Viewer) bool {
 
 // IsListed reports whether lists may show a room and its participants to the viewer. It is false for
 // every room until the catalog is loaded. It does not block.
-func (r *Rooms) IsListed(name string, v Viewer) bool {
+func (r *Catalog) IsListed(name string, v Viewer) bool {
 	c := r.current.Load()
 	return c.loaded && isListedFor(name, c.byName[name], v)
 }
 
 // Admit returns a protocol error unless the user may enter a room and read its content. It does not
 // block.
-func (r *Rooms) Admit(name string, who identity.Identity, network netip.Prefix) error {
+func (r *Catalog) Admit(name string, who identity.Identity, network netip.Prefix) error {
 	c := r.current.Load()
 	switch accessTo(name, c.byName[name], Viewer{Identity: who, Network: network}) {
 	case policy.NotCovered:

@@ -15,7 +15,7 @@ import (
 
 // Invite grants a user access to rooms by assigning a role, unless they already have one. Ephemeral rooms are skipped.
 // The caller must authorize this. by is the user who invited them, or "".
-func (r *Rooms) Invite(ctx context.Context, who identity.User, names []string, by string) error {
+func (r *Editor) Invite(ctx context.Context, who identity.User, names []string, by string) error {
 	var open []*entry
 	for _, name := range names {
 		if e := r.current.Load().byName[name]; e != nil && e.isOpenTo(who.ID) {
@@ -63,7 +63,7 @@ func (e *entry) isOpenTo(user string) bool {
 }
 
 // EraseUser revokes all of a user's roles and bans before their account is deleted.
-func (r *Rooms) EraseUser(ctx context.Context, user string) error {
+func (r *Editor) EraseUser(ctx context.Context, user string) error {
 	return r.write(ctx, func(q storage.Querier) error {
 		for _, e := range r.current.Load().byName {
 			if err := r.settleDependents(ctx, q, e, user); err != nil {
@@ -76,7 +76,7 @@ func (r *Rooms) EraseUser(ctx context.Context, user string) error {
 
 // settleDependents takes away what is suspended of the roles that a user has given, before the user's own goes.
 // Otherwise that would restore them.
-func (r *Rooms) settleDependents(ctx context.Context, q storage.Querier, e *entry, user string) error {
+func (r *Editor) settleDependents(ctx context.Context, q storage.Querier, e *entry, user string) error {
 	for _, d := range e.people {
 		rest := roomdb.RoleOverride{}
 		switch {
@@ -96,7 +96,7 @@ func (r *Rooms) settleDependents(ctx context.Context, q storage.Querier, e *entr
 }
 
 // IsBannedAnywhere reports whether a user is banned from any persistent room. It does not block.
-func (r *Rooms) IsBannedAnywhere(user string) bool {
+func (r *Catalog) IsBannedAnywhere(user string) bool {
 	for _, e := range r.current.Load().byName {
 		if e.people[user].Role == roleBanned {
 			return true
@@ -106,7 +106,7 @@ func (r *Rooms) IsBannedAnywhere(user string) bool {
 }
 
 // Export calls write with the user's role in each room.
-func (r *Rooms) Export(ctx context.Context, who identity.Identity, write func(any) error) error {
+func (r *Editor) Export(ctx context.Context, who identity.Identity, write func(any) error) error {
 	memberships, err := roomdb.Memberships(ctx, r.cfg.Storage, who.User.ID)
 	if err != nil {
 		return err

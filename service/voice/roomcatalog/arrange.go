@@ -24,7 +24,7 @@ type arrangeParams struct {
 }
 
 // arrangeRooms sets the `position` of persistent rooms to their order in the request. It is for server moderators.
-func (r *Rooms) arrangeRooms(ctx context.Context, c caller.Caller, in arrangeParams) (caller.Continuation, error) {
+func (r *Editor) arrangeRooms(ctx context.Context, c caller.Caller, in arrangeParams) (caller.Continuation, error) {
 	if len(in.Rooms) == 0 || len(in.Rooms) > maxArranged {
 		return nil, wire.Invalid("rooms has %d entries, must have 1 to %d", len(in.Rooms), maxArranged)
 	}
@@ -87,7 +87,7 @@ func setCategory(wanted *string, s *roomdb.Settings) error {
 
 // resolveCategory replaces a room's wanted category, if given, by its existing spelling. Only server moderators may
 // create a category, or respell that of its only room.
-func (r *Rooms) resolveCategory(c caller.Caller, name string, wanted *string) error {
+func (r *Editor) resolveCategory(c caller.Caller, name string, wanted *string) error {
 	if wanted == nil || strings.TrimSpace(*wanted) == "" {
 		return nil
 	}
@@ -108,7 +108,7 @@ func (r *Rooms) resolveCategory(c caller.Caller, name string, wanted *string) er
 
 // resolveCategories gives each category of a request one spelling: that of a room which stays in it, or else that of its
 // first room.
-func (r *Rooms) resolveCategories(in arrangeParams) error {
+func (r *Editor) resolveCategories(in arrangeParams) error {
 	for name := range in.Categories {
 		if !slices.Contains(in.Rooms, name) {
 			return wire.Invalid("categories has the room %.64q, which is not in rooms", name)

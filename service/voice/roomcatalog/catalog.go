@@ -2,16 +2,12 @@ package roomcatalog
 
 import (
 	"cmp"
-	"context"
 	"maps"
 	"net/netip"
 	"slices"
 	"sync/atomic"
-	"time"
 
 	"hubbub/api/identity"
-	"hubbub/api/mirror"
-	"hubbub/internal/storage"
 	"hubbub/room"
 	"hubbub/room/live"
 	"hubbub/service/voice/roomcatalog/roomdb"
@@ -32,7 +28,7 @@ type entry struct {
 	cfg    *Config                    // has the facts about accounts and grants
 	people map[string]roomdb.Decision // by user ID; Role is "" if revoked
 	groups []groupRole
-	// suspended lists the suspended hosts for display. It follows [Rooms.isSuspended] after a moment.
+	// suspended lists the suspended hosts for display. It follows [Catalog.isSuspended] after a moment.
 	suspended []string
 	// networkBans holds the newest guest ban per network. It is built lazily.
 	networkBans atomic.Pointer[map[string]room.Decision]
@@ -99,7 +95,7 @@ func (e *entry) joinsAs(who identity.Identity) room.Role {
 }
 
 // RoleFor returns the role that a user joins a persistent room with, or false for an ephemeral room.
-func (r *Rooms) RoleFor(name string, who identity.Identity) (room.Role, bool) {
+func (r *Catalog) RoleFor(name string, who identity.Identity) (room.Role, bool) {
 	e := r.current.Load().byName[name]
 	if e == nil {
 		return "", false
@@ -111,7 +107,7 @@ func (r *Rooms) RoleFor(name string, who identity.Identity) (room.Role, bool) {
 }
 
 // Policy returns a room's policy for [live.Config]. It is the zero value for an ephemeral room.
-func (r *Rooms) Policy(name string) live.Policy {
+func (r *Catalog) Policy(name string) live.Policy {
 	e := r.current.Load().byName[name]
 	if e == nil {
 		return live.Policy{}
@@ -122,7 +118,7 @@ func (r *Rooms) Policy(name string) live.Policy {
 }
 
 // Asides returns a room's voice whisper setting. Ephemeral rooms hide voice whispers.
-func (r *Rooms) Asides(name string) string {
+func (r *Catalog) Asides(name string) string {
 	if e := r.current.Load().byName[name]; e != nil {
 		if e.TextOnly {
 			return voicewhisper.Off
@@ -171,149 +167,4 @@ func moderationState(role string) room.ModerationState {
 		return room.StateListenOnly
 	}
 	return room.StateUnrestricted
-}
-
-const (
-	rpcTimeout = 2 * time.Second
-
-	// Retention periods; see [roomdb.Expire].
-	guestRetention    = 90 * 24 * time.Hour // addresses get reassigned
-	auditLogRetention = 180 * 24 * time.Hour
-)
-
-// expire deletes data past its retention.
-func (r *Rooms) expire(ctx context.Context) error {
-	now := time.Now()
-	return r.cfg.Storage.Write(ctx, func(q storage.Querier) error {
-		return roomdb.Expire(ctx, q, now.Add(-guestRetention), now.Add(-auditLogRetention),
-			now.Add(-mirror.TombstoneRetention))
-	})
-}
-
-// cache is the catalog as a [mirror.Cache].
-type cache struct{ rooms *Rooms }
-
-func (c cache) Load(ctx context.Context, after int64) (last int64, err error) {
-	var changes roomdb.Changes
-	if err = c.rooms.cfg.Storage.Read(ctx, func(q storage.Querier) error {
-		changes, err = roomdb.Since(ctx, q, after)
-		return err
-	}); err == nil {
-		c.rooms.load(changes, after == 0)
-	}
-	return changes.Last, err
-}
-
-// load applies changes to the catalog and to live rooms.
-func (r *Rooms) load(c roomdb.Changes, full bool) {
-	before := r.current.Load()
-	for _, name := range r.applyChanges(c, full) {
-		r.cfg.Moderation.Configure(name)
-		r.notifySettings(name, before.byName[name])
-		r.expelRevoked(before.byName[name], r.current.Load().byName[name])
-	}
-}
-
-// applyChanges publishes a new catalog and returns the names of the changed rooms. If full is set, c is a complete
-// snapshot.
-func (r *Rooms) applyChanges(c roomdb.Changes, full bool) (changed []string) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	before := r.current.Load()
-	if len(c.Rooms)+len(c.People) == 0 && !full {
-		return nil
-	}
-	next := newCatalogBuilder(before)
-	if full {
-		next = newCatalogBuilder(emptyCatalog(&r.cfg, true))
-	}
-	for _, room := range c.Rooms {
-		next.setRoom(room)
-	}
-	for _, d := range c.People {
-		next.decide(d)
-	}
-	for _, a := range r.unsaved {
-		next.apply(a)
-	}
-	r.attachGroups(next)
-	if full {
-		next.reuse(before)
-	}
-	r.current.Store(&next.catalog)
-	r.cfg.Changed()
-	for name := range next.byName {
-		if next.byName[name] != before.byName[name] {
-			changed = append(changed, name)
-		}
-	}
-	for name := range before.byName {
-		if next.byName[name] == nil {
-			changed = append(changed, name)
-		}
-	}
-	return changed
-}
-
-// catalogBuilder builds the next catalog by copy-on-write.
-type catalogBuilder struct {
-	catalog
-	copied map[int64]bool // entries already copied, which may be modified
-}
-
-func newCatalogBuilder(of *catalog) *catalogBuilder {
-	next := &catalogBuilder{catalog: *of, copied: make(map[int64]bool)}
-	next.byName, next.byKey = maps.Clone(of.byName), maps.Clone(of.byKey)
-	return next
-}
-
-// modify returns a room's entry for writing, or nil.
-func (n *catalogBuilder) modify(key int64) *entry {
-	e := n.byKey[key]
-	if e == nil || n.copied[key] {
-		return e
-	}
-	e = &entry{Room: e.Room, cfg: n.cfg, people: maps.Clone(e.people), groups: e.groups, suspended: e.suspended}
-	n.put(e)
-	return e
-}
-
-func (n *catalogBuilder) put(e *entry) {
-	n.byKey[e.Key], n.byName[e.Name], n.copied[e.Key] = e, e, true
-}
-
-func (n *catalogBuilder) setRoom(stored roomdb.Room) {
-	if other := n.byName[stored.Name]; other != nil && other.Key != stored.Key {
-		delete(n.byKey, other.Key) // removed and recreated
-	}
-	if stored.Removed {
-		delete(n.byKey, stored.Key)
-		delete(n.byName, stored.Name)
-		return
-	}
-	e := n.modify(stored.Key)
-	if e == nil {
-		e = &entry{cfg: n.cfg, people: make(map[string]roomdb.Decision)}
-	}
-	e.Room = stored
-	n.put(e)
-}
-
-// reuse shares the unchanged entries of the previous catalog.
-func (n *catalogBuilder) reuse(before *catalog) {
-	for name, e := range n.byName {
-		if old := before.byName[name]; old != nil && old.Room == e.Room && maps.Equal(old.people, e.people) &&
-			slices.EqualFunc(old.groups, e.groups, groupRole.equal) {
-			n.put(old)
-		}
-	}
-}
-
-// decide applies a decision unless a newer one exists.
-func (n *catalogBuilder) decide(d roomdb.Decision) {
-	before := n.byKey[d.Room]
-	if before == nil || before.people[d.User].At.After(d.At) || before.people[d.User] == d {
-		return
-	}
-	n.modify(d.Room).people[d.User] = d
 }

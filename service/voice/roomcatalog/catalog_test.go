@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"hubbub/api/caller"
 	"hubbub/api/records"
 	"hubbub/cluster"
 	"hubbub/cluster/node"
@@ -39,10 +40,11 @@ func TestStoredDecisionsReachTheLiveRoom(t *testing.T) {
 	db, store, live := database.File(t), testrecords.New(t), new(configuredRooms)
 	r := New(ctx, Config{
 		Nodes: cluster.Standalone(node.Process{}), Storage: db, Records: store, Moderation: live,
-		Seats: func(string) []Seat { return nil }, Changed: func() {}, Log: log,
+		Seats: func(string) []caller.Seat { return nil }, Changed: func() {}, Log: log,
+		Watch: func(func()) {}, Reconcile: func(string) {},
 		Queues: behind.NewSet(&task.Guard{}, prometheus.NewRegistry(), log),
 		Tasks:  task.NewGroupWithoutLoops(&task.Guard{}),
-	})
+	}).Editor
 	var rules room.Rules
 	live.configure = func(name string) { rules = r.Policy(name).Rules }
 	write := func(f func(storage.Querier) error) {

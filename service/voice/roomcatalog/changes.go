@@ -33,6 +33,8 @@ func changeEntry(by person.Person, before, after roomdb.Settings) (roomdb.AuditR
 		Announcement:      ifChanged(&summary, "announcement", before.Announcement, after.Announcement),
 		SlowMode:          ifChanged(&summary, "slowMode", before.SlowMode, after.SlowMode),
 		ExcludeModerators: ifChanged(&summary, "excludeModerators", before.ExcludeModerators, after.ExcludeModerators),
+		RemoveUnadmitted:  ifChanged(&summary, "removeUnadmitted", before.RemoveUnadmitted, after.RemoveUnadmitted),
+		AnnounceReaders:   ifChanged(&summary, "announceReaders", before.AnnounceReaders, after.AnnounceReaders),
 		Language:          ifChanged(&summary, "language", before.Language, after.Language),
 		Category:          ifChanged(&summary, "category", before.Category, after.Category),
 		Title:             ifChanged(&summary, "title", before.Title, after.Title),

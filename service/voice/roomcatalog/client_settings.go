@@ -1,7 +1,9 @@
 package roomcatalog
 
 import (
-	"hubbub/api/caller"
+	"context"
+
+	"hubbub/api/online"
 	"hubbub/api/wire"
 )
 
@@ -40,15 +42,15 @@ func settingsOf(e *entry) roomSettingsEvent {
 	}
 }
 
-// SendSettings sends a persistent room's settings to a client that has joined.
-func (r *Rooms) SendSettings(seat caller.Seat, name string) {
+// sendSettings sends a persistent room's settings to a client that has joined.
+func (r *Catalog) sendSettings(_ context.Context, c *online.Client, name string, _ bool) {
 	if settings := settingsOf(r.current.Load().byName[name]); settings.Room != "" {
-		seat.Notify(noticeSettings.Frame(settings))
+		c.Seat.Notify(noticeSettings.Frame(settings))
 	}
 }
 
 // notifySettings sends changed settings to the room's participants on this node.
-func (r *Rooms) notifySettings(name string, before *entry) {
+func (r *loader) notifySettings(name string, before *entry) {
 	settings := settingsOf(r.current.Load().byName[name])
 	if settings.Room == "" || settings == settingsOf(before) {
 		return

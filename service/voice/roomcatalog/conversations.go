@@ -13,7 +13,7 @@ func (e *entry) conversation() postdb.RoomConversation {
 }
 
 // ConversationOf returns a room's conversation, or false unless the room is persistent. It does not block.
-func (r *Rooms) ConversationOf(name string) (postdb.RoomConversation, bool) {
+func (r *Catalog) ConversationOf(name string) (postdb.RoomConversation, bool) {
 	e := r.current.Load().byName[name]
 	if e == nil {
 		return postdb.RoomConversation{}, false
@@ -23,7 +23,7 @@ func (r *Rooms) ConversationOf(name string) (postdb.RoomConversation, bool) {
 
 // ReadableConversations returns the conversations of the persistent rooms that Admit would let the user into, sorted by
 // room name. It does not block.
-func (r *Rooms) ReadableConversations(who identity.Identity, network netip.Prefix) []postdb.RoomConversation {
+func (r *Catalog) ReadableConversations(who identity.Identity, network netip.Prefix) []postdb.RoomConversation {
 	var readable []postdb.RoomConversation
 	for _, e := range r.current.Load().sorted() {
 		if e.admits(Viewer{Identity: who, Network: network}) {
@@ -34,7 +34,7 @@ func (r *Rooms) ReadableConversations(who identity.Identity, network netip.Prefi
 }
 
 // AudienceOf returns the accounts that Admit would let into a room. It does not block.
-func (r *Rooms) AudienceOf(name string) postdb.Audience {
+func (r *Catalog) AudienceOf(name string) postdb.Audience {
 	e := r.current.Load().byName[name]
 	if e == nil {
 		return postdb.Audience{}

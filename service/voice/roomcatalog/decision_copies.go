@@ -37,7 +37,7 @@ func (c decisionCopy) ForRetry() any {
 }
 
 // copyUnlessSaved sends a decision to the other nodes if the database is slow or unavailable. It does not block.
-func (r *Rooms) copyUnlessSaved(a auditEntry, saved *behind.Receipt) {
+func (r *Decisions) copyUnlessSaved(a auditEntry, saved *behind.Receipt) {
 	if a.override == nil && a.locked == nil && a.inviting == nil || r.cfg.Nodes.IsStandalone() {
 		return
 	}
@@ -54,7 +54,7 @@ func (r *Rooms) copyUnlessSaved(a auditEntry, saved *behind.Receipt) {
 	})
 }
 
-func (r *Rooms) handleDecisionCopy(_ context.Context, _ node.Process, c decisionCopy) (struct{}, error) {
+func (r *Decisions) handleDecisionCopy(_ context.Context, _ node.Process, c decisionCopy) (struct{}, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	a := auditEntry{

@@ -19,7 +19,7 @@ const (
 	saveBatch  = 20
 )
 
-func (r *Rooms) newDecisionQueue() *behind.Queue[auditEntry] {
+func (r *Decisions) newDecisionQueue() *behind.Queue[auditEntry] {
 	return behind.New(r.cfg.Queues, behind.Config[auditEntry]{
 		Name: "moderation decisions", DB: r.cfg.Storage, Limit: maxUnsaved, Batch: saveBatch,
 		Write: saveDecisions, Redact: auditEntry.redact, Done: r.decisionDone,
@@ -29,14 +29,14 @@ func (r *Rooms) newDecisionQueue() *behind.Queue[auditEntry] {
 // AwaitSaved waits for the write of the decisions that this node has queued for a room, and reports whether the
 // database has all that were made from since on. It returns false for an ephemeral room, when ctx ends, and without
 // waiting during a known outage. A decision that is still queued then is stored later.
-func (r *Rooms) AwaitSaved(ctx context.Context, name string, since time.Time) bool {
+func (r *Decisions) AwaitSaved(ctx context.Context, name string, since time.Time) bool {
 	e := r.current.Load().byName[name]
 	return e != nil && r.decisions.Wait(ctx, func(a auditEntry) bool { return a.room == e.Key }) == nil &&
 		r.lostAt.Load() < since.UnixMilli()
 }
 
 // unsaved yields the decisions that the database does not have yet, oldest first.
-func (r *Rooms) unsaved(yield func(int, auditEntry) bool) { slices.All(r.decisions.Items())(yield) }
+func (r *Decisions) unsaved(yield func(int, auditEntry) bool) { slices.All(r.decisions.Items())(yield) }
 
 func saveDecisions(ctx context.Context, batch []auditEntry, commit behind.Commit) error {
 	return commit(func(q storage.Querier) error {
@@ -62,7 +62,7 @@ func (a auditEntry) redact(erased func(user string) bool) (auditEntry, bool) {
 	return a, a.record.Target == nil || !erased(a.record.Target.ID)
 }
 
-func (r *Rooms) decisionDone(a auditEntry, err error) {
+func (r *Decisions) decisionDone(a auditEntry, err error) {
 	if err == nil {
 		task.Wake(r.saved)
 		return
@@ -83,7 +83,7 @@ func (r *Rooms) decisionDone(a auditEntry, err error) {
 	}
 }
 
-func (r *Rooms) saveLoop() {
+func (r *Decisions) saveLoop() {
 	r.decisions.Run(r.ctx)
 	for _, a := range r.unsaved {
 		r.logLost(a)
@@ -91,7 +91,7 @@ func (r *Rooms) saveLoop() {
 }
 
 // announceLoop notifies the other nodes of stored decisions, so that an unreachable node delays no write.
-func (r *Rooms) announceLoop() {
+func (r *loader) announceLoop() {
 	for {
 		select {
 		case <-r.saved:
@@ -103,7 +103,7 @@ func (r *Rooms) announceLoop() {
 }
 
 // logLost names a decision that moderators must repeat.
-func (r *Rooms) logLost(a auditEntry) {
+func (r *Decisions) logLost(a auditEntry) {
 	e := r.current.Load().byKey[a.room]
 	if e == nil {
 		return

@@ -23,14 +23,13 @@ import (
 )
 
 // queueing returns a catalog with the room "tea", whose decisions are written only by Flush.
-func queueing(t *testing.T) *Rooms {
+func queueing(t *testing.T) *Decisions {
 	t.Helper()
 	log := slog.New(slog.DiscardHandler)
-	r := &Rooms{log: log, cfg: Config{
+	r := newDecisions(&Catalog{log: log, cfg: Config{
 		Storage: database.File(t), Queues: behind.NewSet(&task.Guard{}, nil, log), Changed: func() {},
 		Nodes: cluster.Standalone(node.Process{}),
-	}}
-	r.decisions = r.newDecisionQueue()
+	}})
 	tea := roomdb.Room{Name: "tea", CreatedAt: time.Now()}
 	require.NoError(t, r.cfg.Storage.Write(t.Context(), func(q storage.Querier) (err error) {
 		tea.Key, err = roomdb.Create(t.Context(), q, tea, person.Person{ID: "ada", Name: "Ada"})
@@ -42,7 +41,7 @@ func queueing(t *testing.T) *Rooms {
 	return r
 }
 
-func promote(r *Rooms, user string) {
+func promote(r *Decisions, user string) {
 	r.Moderated("tea", identity.Identity{User: identity.User{ID: "ada"}},
 		room.ModerationRequest{Action: room.SetRole, Role: room.Host},
 		live.Person{Participant: room.Participant{User: user}}, "", time.Now())

@@ -2,6 +2,7 @@ package roomcatalog
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	"hubbub/api/caller"
@@ -10,6 +11,7 @@ import (
 	"hubbub/cluster/node"
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
+	"hubbub/internal/storage/behind"
 	"hubbub/internal/storage/person"
 	"hubbub/room"
 	"hubbub/room/live"
@@ -26,6 +28,27 @@ const (
 
 // Closed is the audit log action for removing every participant from a room.
 const Closed room.Action = "close"
+
+// Decisions applies what moderators decide in persistent rooms, and stores it in the background. It is safe for
+// concurrent use.
+type Decisions struct {
+	*Catalog
+
+	rate      *quota.NetworkLimiter // changes, by network
+	decisions *behind.Queue[auditEntry]
+	saved     chan struct{} // signals that the other nodes have decisions to load
+	lostAt    atomic.Int64  // when a decision was last dropped, in Unix milliseconds
+}
+
+func newDecisions(c *Catalog) *Decisions {
+	r := &Decisions{
+		Catalog: c,
+		rate:    quota.NewNetworkLimiter(time.Second/changesPerSecond, changeBurst),
+		saved:   make(chan struct{}, 1),
+	}
+	r.decisions = r.newDecisionQueue()
+	return r
+}
 
 // auditEntry is a moderator's action in a persistent room. At most one of override, locked and inviting is set.
 type auditEntry struct {
@@ -105,7 +128,7 @@ func (a auditEntry) save(ctx context.Context, q storage.Querier) error {
 }
 
 // MayChange charges a change to the rate limit and returns an error if it is exceeded. Ephemeral rooms are exempt.
-func (r *Rooms) MayChange(name string, by quota.Key) error {
+func (r *Decisions) MayChange(name string, by quota.Key) error {
 	if r.current.Load().byName[name] == nil {
 		return nil
 	}
@@ -113,7 +136,7 @@ func (r *Rooms) MayChange(name string, by quota.Key) error {
 }
 
 // charge counts a change against the rate limit of the caller's network.
-func (r *Rooms) charge(by quota.Key) error {
+func (r *Decisions) charge(by quota.Key) error {
 	if wait := r.rate.Admit(time.Now(), by.Network); wait > 0 {
 		return wire.RateLimited(wait)
 	}
@@ -123,7 +146,7 @@ func (r *Rooms) charge(by quota.Key) error {
 // Moderated persists a moderator's action in a persistent room, so that it outlasts the room becoming empty. target is
 // the participant before the action, or the zero Person for the room itself. at is the request's time in the room. It
 // does not block on the database.
-func (r *Rooms) Moderated(
+func (r *Decisions) Moderated(
 	name string, by identity.Identity, o room.ModerationRequest, target live.Person, reason string, at time.Time,
 ) {
 	e := r.current.Load().byName[name]
@@ -174,7 +197,7 @@ func (r *Rooms) Moderated(
 
 // Purged records in a persistent room's audit log that a user's recent messages were deleted there. It does not block
 // on the database.
-func (r *Rooms) Purged(name string, by identity.Identity, user string) {
+func (r *Decisions) Purged(name string, by identity.Identity, user string) {
 	if e := r.current.Load().byName[name]; e != nil {
 		r.enqueue(auditEntry{room: e.Key, record: roomdb.AuditRecord{
 			By: caller.PersonOf(by), Action: "purge", Target: &person.Person{ID: user}, At: nowMillis(),
@@ -183,7 +206,7 @@ func (r *Rooms) Purged(name string, by identity.Identity, user string) {
 }
 
 // enqueue applies an entry immediately and queues it for the database.
-func (r *Rooms) enqueue(a auditEntry) {
+func (r *Decisions) enqueue(a auditEntry) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if e := r.current.Load().byKey[a.room]; e != nil {
@@ -201,14 +224,10 @@ func (r *Rooms) enqueue(a auditEntry) {
 }
 
 // applyNow publishes a catalog with an entry. r.mu is held.
-func (r *Rooms) applyNow(a auditEntry) {
+func (r *Decisions) applyNow(a auditEntry) {
 	next := newCatalogBuilder(r.current.Load())
-	before := next.byKey[a.room]
 	next.apply(a)
 	r.current.Store(&next.catalog)
-	if after := next.byKey[a.room]; a.override != nil && a.override.Role == roleBanned {
-		r.cfg.Tasks.Go(func() { r.expelRevoked(before, after) }) // the room's lock may be held
-	}
 	r.cfg.Changed()
 }
 
@@ -220,13 +239,13 @@ type roleOverrideRequest struct {
 	Ruling room.RoleOverride `json:"ruling"`
 }
 
-func (r *Rooms) handleRoleOverride(_ context.Context, _ node.Process, n roleOverrideRequest) (struct{}, error) {
+func (r *Decisions) handleRoleOverride(_ context.Context, _ node.Process, n roleOverrideRequest) (struct{}, error) {
 	r.cfg.Moderation.ApplyOverride(n.Room, n.Ruling)
 	return struct{}{}, nil
 }
 
 // applyLive applies a decision to the live room, on whichever node owns it.
-func (r *Rooms) applyLive(ctx context.Context, name string, d roomdb.Decision) {
+func (r *Decisions) applyLive(ctx context.Context, name string, d roomdb.Decision) {
 	override := room.RoleOverride{Role: room.Role(d.Role), Decision: room.Decision{
 		User: d.User, Origin: d.Network, State: moderationState(d.Role), Time: d.At, Rank: d.Rank,
 	}}

@@ -22,7 +22,7 @@ type defaultRoleQuery struct {
 // defaultRole returns the role that a participant has once a moderator's decision about them is
 // removed: the one they would join with. That depends on their token, which only their node knows.
 // If no node responds, all that is known is whether they are a guest.
-func (r *Rooms) defaultRole(ctx context.Context, name, user string, guest bool) room.Role {
+func (r *Decisions) defaultRole(ctx context.Context, name, user string, guest bool) room.Role {
 	query := defaultRoleQuery{name, user}
 	if role := r.localDefaultRole(query); role != "" {
 		return role
@@ -33,12 +33,12 @@ func (r *Rooms) defaultRole(ctx context.Context, name, user string, guest bool) 
 	return cmp.Or(remote, r.defaultRoleOf(name, identity.Identity{Guest: guest}))
 }
 
-func (r *Rooms) handleDefaultRole(_ context.Context, _ node.Process, q defaultRoleQuery) (room.Role, error) {
+func (r *Decisions) handleDefaultRole(_ context.Context, _ node.Process, q defaultRoleQuery) (room.Role, error) {
 	return r.localDefaultRole(q), nil
 }
 
 // localDefaultRole returns "" unless the user is in the room through this node.
-func (r *Rooms) localDefaultRole(q defaultRoleQuery) room.Role {
+func (r *Decisions) localDefaultRole(q defaultRoleQuery) room.Role {
 	for _, seat := range r.cfg.Seats(q.Room) {
 		if who := r.cfg.Identify(seat); who.User.ID == q.User {
 			return r.defaultRoleOf(q.Room, who.Identity)
@@ -47,7 +47,7 @@ func (r *Rooms) localDefaultRole(q defaultRoleQuery) room.Role {
 	return ""
 }
 
-func (r *Rooms) defaultRoleOf(name string, who identity.Identity) room.Role {
+func (r *Decisions) defaultRoleOf(name string, who identity.Identity) room.Role {
 	e := r.current.Load().byName[name]
 	if e == nil {
 		return cmp.Or(who.Grants.Role, room.Speaker)

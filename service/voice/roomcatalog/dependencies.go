@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"hubbub/api/caller"
 	"hubbub/room"
 	"hubbub/room/live"
 	"hubbub/room/occupancy"
@@ -26,7 +25,7 @@ type Occupancy interface {
 // Moderation applies settings and decisions to occupied rooms. Only Moderate waits for other nodes, but all methods
 // take the room's lock.
 type Moderation interface {
-	// Configure reapplies a room's policy if this node owns the room. It calls [Rooms.Policy].
+	// Configure reapplies a room's policy if this node owns the room. It calls [Catalog.Policy].
 	Configure(name string)
 	// ApplyOverride applies a decision to a room, and returns false unless this node owns it.
 	ApplyOverride(name string, override room.RoleOverride) (owned bool)
@@ -44,21 +43,4 @@ type Groups interface {
 	Name(id string) (string, bool)
 	// Members returns the sorted IDs of a group's members.
 	Members(id string) []string
-}
-
-// Seat is what the catalog needs of the seats that Config.Seats returns.
-type Seat interface {
-	caller.Seat
-	// Renew gives the participant the role in who. It waits for the room's owner node or until ctx ends.
-	Renew(ctx context.Context, who room.JoinRequest) error
-}
-
-// SeatsOf adapts a function that lists concrete seats to Config.Seats.
-func SeatsOf[S Seat](list func(room string) []S) func(room string) []Seat {
-	return func(room string) (seats []Seat) {
-		for _, seat := range list(room) {
-			seats = append(seats, seat)
-		}
-		return seats
-	}
 }

@@ -13,7 +13,7 @@ import (
 const kindGroupIssuer records.Kind = "room_group_issuer"
 
 // groupIssuer returns who gave a group the host role. It is "" for another role, or one from an earlier release.
-func (r *Rooms) groupIssuer(grant records.Record) string {
+func (r *Catalog) groupIssuer(grant records.Record) string {
 	if grant.Value != roleHost {
 		return ""
 	}
@@ -27,7 +27,7 @@ func (r *Rooms) groupIssuer(grant records.Record) string {
 
 // groupIssuerChanges returns the records to write with a group's new role. As with a user's role, only a server
 // moderator replaces the issuer by assigning it again.
-func (r *Rooms) groupIssuerChanges(grant records.Record, by string, rank policy.Rank) (changes []records.Record) {
+func (r *Editor) groupIssuerChanges(grant records.Record, by string, rank policy.Rank) (changes []records.Record) {
 	hosts := func(group string) bool {
 		stored, _ := r.cfg.Records.Get(grant.Kind, grant.Owner, group)
 		return stored.Value == roleHost

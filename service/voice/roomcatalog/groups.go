@@ -10,7 +10,6 @@ import (
 	"hubbub/api/records"
 	"hubbub/api/wire"
 	"hubbub/internal/policy"
-	"hubbub/room"
 	"hubbub/service/user/groups"
 	"hubbub/service/voice/roomcatalog/roomdb"
 )
@@ -42,7 +41,7 @@ func (e *entry) roleByGroups(user string) (role string) {
 }
 
 // attachGroups brings the group roles of the catalog being built up to date.
-func (r *Rooms) attachGroups(n *catalogBuilder) {
+func (r *Catalog) attachGroups(n *catalogBuilder) {
 	members, byRoom := make(map[string][]string), make(map[string][]groupRole)
 	for _, grant := range r.cfg.Records.All(groups.KindRoomRole) {
 		if _, known := members[grant.Subject]; !known {
@@ -80,37 +79,19 @@ func (e *entry) holdersOf(g groupRole) []string {
 }
 
 // groupsChanged applies changed groups to the catalog and to this node's participants.
-func (r *Rooms) groupsChanged(changed []records.Record) {
+func (r *loader) groupsChanged(changed []records.Record) {
 	isChange := func(c records.Record) bool { return groups.IsChange(c) || c.Kind == kindGroupIssuer }
 	if !slices.ContainsFunc(changed, isChange) {
 		return
 	}
 	r.mu.Lock()
-	before := r.current.Load()
-	next := newCatalogBuilder(before)
+	next := newCatalogBuilder(r.current.Load())
 	r.attachGroups(next)
 	r.current.Store(&next.catalog)
 	r.mu.Unlock()
 	r.cfg.Changed()
 	for key := range next.copied {
-		r.cfg.Tasks.Go(func() { r.reseat(before.byKey[key], next.byKey[key]) })
-	}
-}
-
-// reseat removes the local participants who have lost access to a room, and gives the others their new roles.
-func (r *Rooms) reseat(before, after *entry) {
-	for _, seat := range r.cfg.Seats(after.Name) {
-		var err error
-		switch who := r.cfg.Identify(seat); {
-		case before.admits(who) && !after.admits(who):
-			_, _, err = r.cfg.Moderation.Moderate(r.ctx, after.Name, who.User.ID,
-				room.ModerationRequest{Action: room.Remove})
-		case before.joinsAs(who.Identity) != after.joinsAs(who.Identity):
-			err = seat.Renew(r.ctx, room.JoinRequest{Role: after.joinsAs(who.Identity), RoleFixed: true})
-		}
-		if err != nil {
-			r.log.Debug("failed to apply a group change to a participant", "room", after.Name, "err", err)
-		}
+		r.cfg.Reconcile(next.byKey[key].Name)
 	}
 }
 
@@ -122,7 +103,7 @@ type roomGroupObject struct {
 	Role string `json:"role" enum:"host,speaker,listener"`
 }
 
-func (r *Rooms) groupsOf(e *entry) (all []roomGroupObject) {
+func (r *Catalog) groupsOf(e *entry) (all []roomGroupObject) {
 	for _, grant := range r.cfg.Records.Of(groups.KindRoomRole, recordOwner(e.Key)) {
 		if name, exists := r.cfg.Groups.Name(grant.Subject); exists {
 			all = append(all, roomGroupObject{grant.Subject, name, grant.Value})
@@ -149,7 +130,7 @@ func (in roomGroupParams) Escalation(caller.Caller) policy.Action {
 
 // setRoomGroup gives a group's members access to a persistent room, with a role. A user's own role or ban takes
 // precedence. It is for the room's hosts and server moderators.
-func (r *Rooms) setRoomGroup(ctx context.Context, c caller.Caller, in roomGroupParams) (caller.Continuation, error) {
+func (r *Editor) setRoomGroup(ctx context.Context, c caller.Caller, in roomGroupParams) (caller.Continuation, error) {
 	e, err := r.require(in.Room)
 	if err != nil {
 		return nil, err

@@ -15,7 +15,7 @@ type hostIndex struct {
 
 // Hosted returns the sorted names of the persistent rooms in a user's room list that they host or moderate. It does not
 // block.
-func (r *Rooms) Hosted(who Viewer) []string {
+func (r *Catalog) Hosted(who Viewer) []string {
 	c := r.current.Load()
 	var names []string
 	if who.Grants.Admin || who.Grants.Role == room.Host {
@@ -32,7 +32,7 @@ func (r *Rooms) Hosted(who Viewer) []string {
 }
 
 // hostsOf returns a catalog's index, which is built on first use.
-func (r *Rooms) hostsOf(c *catalog) map[string][]string {
+func (r *Catalog) hostsOf(c *catalog) map[string][]string {
 	if index := r.hosts.Load(); index != nil && index.of == c {
 		return index.rooms
 	}

@@ -10,7 +10,7 @@ import (
 
 // IssueTime returns the time to put in a new invitation. In a persistent room the last decision stands for the present,
 // and every revocation is later than that, so that the nodes' clocks need not agree. It does not block.
-func (r *Rooms) IssueTime(name string) time.Time {
+func (r *Catalog) IssueTime(name string) time.Time {
 	if e := r.current.Load().byName[name]; e != nil {
 		return e.lastDecisionTime()
 	}
@@ -29,7 +29,7 @@ func (e *entry) lastDecisionTime() time.Time {
 }
 
 // revocationTime returns a timestamp for revoking a user's role, after the issue time of all invitations to the room.
-func (r *Rooms) revocationTime(of int64, user string) time.Time {
+func (r *Editor) revocationTime(of int64, user string) time.Time {
 	at := r.nextDecisionTime(of, user)
 	if e := r.current.Load().byKey[of]; e != nil {
 		return later(at, e.lastDecisionTime())
@@ -39,13 +39,13 @@ func (r *Rooms) revocationTime(of int64, user string) time.Time {
 
 // WasRemovedSince reports whether a user's role was revoked after an invitation, which then gives them none. It does
 // not block.
-func (r *Rooms) WasRemovedSince(user string, invitation identity.Grants) bool {
+func (r *Catalog) WasRemovedSince(user string, invitation identity.Grants) bool {
 	e := r.current.Load().byName[invitation.Room]
 	return e != nil && e.wasRemovedSince(user, invitation)
 }
 
-// HasRemovalsSince reports whether [Rooms.WasRemovedSince] is true for any user. It does not block.
-func (r *Rooms) HasRemovalsSince(invitation identity.Grants) bool {
+// HasRemovalsSince reports whether [Catalog.WasRemovedSince] is true for any user. It does not block.
+func (r *Catalog) HasRemovalsSince(invitation identity.Grants) bool {
 	e := r.current.Load().byName[invitation.Room]
 	if e == nil {
 		return false
@@ -63,9 +63,9 @@ func (e *entry) wasRemovedSince(user string, invitation identity.Grants) bool {
 	return found && d.Role == "" && d.At.UnixMilli() > invitation.Issued
 }
 
-// Redeem is [Rooms.Invite] for a verified invitation. It does nothing for a user whose role was revoked after the
+// Redeem is [Editor.Invite] for a verified invitation. It does nothing for a user whose role was revoked after the
 // invitation's issue time, or at all if it has none.
-func (r *Rooms) Redeem(ctx context.Context, who identity.User, invitation identity.Grants) (added bool, _ error) {
+func (r *Editor) Redeem(ctx context.Context, who identity.User, invitation identity.Grants) (added bool, _ error) {
 	e := r.current.Load().byName[invitation.Room]
 	if e == nil || !e.isOpenTo(who.ID) || e.wasRemovedSince(who.ID, invitation) {
 		return false, nil

@@ -16,7 +16,7 @@ type leaveRoomParams struct {
 
 // leaveRoom gives up the caller's role in a persistent room. That ends their access to a private room, also through
 // groups. A demotion stays in force, and the last host cannot leave.
-func (r *Rooms) leaveRoom(ctx context.Context, c caller.Caller, in leaveRoomParams) (caller.Continuation, error) {
+func (r *Editor) leaveRoom(ctx context.Context, c caller.Caller, in leaveRoomParams) (caller.Continuation, error) {
 	e, user := r.current.Load().byName[in.Room], c.User.ID
 	if e == nil || !e.admits(c.Viewer()) {
 		return nil, wire.NotFound("no persistent room of this name admits you")

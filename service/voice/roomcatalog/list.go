@@ -16,6 +16,15 @@ import (
 // maxListed limits a room list.
 const maxListed = 5000
 
+// List shows users the rooms that they may know of and who is in them, ephemeral rooms too. It is safe for concurrent
+// use.
+type List struct {
+	*Catalog
+
+	watch     watch
+	nameIndex nameIndex
+}
+
 // roomObject is a LastingRoom of the protocol: a persistent room, which exists even when empty.
 type roomObject struct {
 	// The room's identifier in URLs. It never changes.
@@ -27,6 +36,10 @@ type roomObject struct {
 	Enter string `json:"enter" enum:"link,members,invited"`
 	// With `enter: invited`, server moderators need a role of their own, like members. Owners and API keys do not.
 	ExcludeModerators bool `json:"excludeModerators,omitempty"`
+	// Participants whom `enter` does not admit are removed. Otherwise those who were present before it changed stay.
+	RemoveUnadmitted bool `json:"removeUnadmitted,omitempty"`
+	// A change of who can read the room adds a system message to its chat.
+	AnnounceReaders bool `json:"announceReaders,omitempty"`
 	// Who joins as a speaker.
 	Speak string `json:"speak" enum:"all,members,hosts"`
 	// Message retention in days. -1 is forever, and 0 stores nothing.
@@ -94,6 +107,8 @@ func roomOnWire(e *entry, role string) roomObject {
 		Role:         role,
 
 		ExcludeModerators: e.ExcludeModerators,
+		RemoveUnadmitted:  e.RemoveUnadmitted,
+		AnnounceReaders:   e.AnnounceReaders,
 	}
 }
 
@@ -188,7 +203,7 @@ func rows(
 }
 
 // List returns the rooms visible to a viewer, as an encoded [ListResult].
-func (r *Rooms) List(ctx context.Context, who Viewer) wire.Encoded {
+func (r *List) List(ctx context.Context, who Viewer) wire.Encoded {
 	return listed(rows(r.current.Load(), r.cfg.Occupancy.Occupancy(ctx, 0), r.cfg.WaitingBroadcast), who)
 }
 

@@ -11,17 +11,17 @@ import (
 )
 
 // Names lists the persistent rooms. It does not block.
-func (r *Rooms) Names() []string { return slices.Collect(maps.Keys(r.current.Load().byName)) }
+func (r *Catalog) Names() []string { return slices.Collect(maps.Keys(r.current.Load().byName)) }
 
 // Title returns a persistent room's display name, or false for any other name. It does not block.
-func (r *Rooms) Title(name string) (string, bool) {
+func (r *Catalog) Title(name string) (string, bool) {
 	found, persistent := r.Find(name)
 	return cmp.Or(found.Title, found.Name), persistent
 }
 
 // EachMember calls f for each user who has a role in a room, of their own or else through a group, which is then named.
 // by is who gave an own role. f is called again for each further group. It does not block.
-func (r *Rooms) EachMember(name string, f func(user, role, by, group string)) {
+func (r *Catalog) EachMember(name string, f func(user, role, by, group string)) {
 	e := r.current.Load().byName[name]
 	if e == nil {
 		return
@@ -45,7 +45,7 @@ func (r *Rooms) EachMember(name string, f func(user, role, by, group string)) {
 func admitsBy(d roomdb.Decision) bool { return !d.VisitOnly || d.Role == roleHost }
 
 // Log adds an entry to a persistent room's log in the background.
-func (r *Rooms) Log(name string, by identity.Identity, action, detail string) {
+func (r *Decisions) Log(name string, by identity.Identity, action, detail string) {
 	if e := r.current.Load().byName[name]; e != nil {
 		record := roomdb.AuditRecord{By: caller.PersonOf(by), Action: action, Detail: shorten(detail), At: nowMillis()}
 		r.enqueue(auditEntry{room: e.Key, record: record})

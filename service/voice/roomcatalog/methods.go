@@ -8,6 +8,7 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/grants"
 	"hubbub/api/identity"
+	"hubbub/api/mirror"
 	"hubbub/api/wire"
 	"hubbub/internal/policy"
 	"hubbub/internal/quota"
@@ -27,6 +28,14 @@ const (
 	maxPeople = 200_000
 )
 
+// Editor serves the requests that create, change and remove persistent rooms and their roles. Each waits for the
+// database and for the other nodes. It is safe for concurrent use.
+type Editor struct {
+	*Decisions
+
+	mirror *mirror.Mirror
+}
+
 type roomResult struct {
 	Room roomObject `json:"room"`
 }
@@ -41,7 +50,7 @@ type makeRoomParams struct {
 
 // createRoom creates a persistent room. It requires an account or access token. An occupied ephemeral room can be made
 // persistent by one of its hosts.
-func (r *Rooms) createRoom(ctx context.Context, c caller.Caller, in makeRoomParams) (caller.Continuation, error) {
+func (r *Editor) createRoom(ctx context.Context, c caller.Caller, in makeRoomParams) (caller.Continuation, error) {
 	name := in.Name
 	settings, err := r.apply(
 		in.settingsParams,
@@ -96,7 +105,7 @@ var errExists = wire.Conflict("a persistent room of that name already exists")
 
 // takeOver checks that the caller may make a room persistent, and returns its current moderation state. An occupied
 // room requires one of its hosts.
-func (r *Rooms) takeOver(ctx context.Context, c caller.Caller, name string) (earlier room.Rules, err error) {
+func (r *Editor) takeOver(ctx context.Context, c caller.Caller, name string) (earlier room.Rules, err error) {
 	if r.cfg.Occupancy.Encrypted(ctx, name) {
 		return room.Rules{}, caller.NeedsPlaintext("storing the room")
 	}
@@ -117,7 +126,7 @@ func (r *Rooms) takeOver(ctx context.Context, c caller.Caller, name string) (ear
 	return room.Rules{}, nil
 }
 
-func (r *Rooms) create(
+func (r *Editor) create(
 	ctx context.Context, c caller.Caller, name string, s roomdb.Settings, earlier room.Rules,
 ) (*entry, error) {
 	if !r.hasQuota(c.QuotaKey, maxRooms, func(*entry) int { return 1 }) {
@@ -211,7 +220,7 @@ func imported(earlier room.Rules) []importedDecision {
 
 // hasQuota reports whether one more item fits. A network and a user may each hold as much as remains free (see package
 // quota).
-func (r *Rooms) hasQuota(quotaKey quota.Key, capacity int, amount func(*entry) int) bool {
+func (r *Editor) hasQuota(quotaKey quota.Key, capacity int, amount func(*entry) int) bool {
 	all, ofNetwork, ofUser := 0, 0, 0
 	for _, e := range r.current.Load().byName {
 		n := amount(e)
@@ -227,7 +236,7 @@ func (r *Rooms) hasQuota(quotaKey quota.Key, capacity int, amount func(*entry) i
 }
 
 // require returns a room's entry, or a not-found error.
-func (r *Rooms) require(name string) (*entry, error) {
+func (r *Editor) require(name string) (*entry, error) {
 	if e := r.current.Load().byName[name]; e != nil {
 		return e, nil
 	}
@@ -244,7 +253,7 @@ type changeRoomParams struct {
 
 // changeRoom changes a persistent room's settings. It is for the room's hosts and server moderators. A narrower `enter`
 // revokes the room's invitations and its listen link, and `invited` also takes the room out of sign-up links.
-func (r *Rooms) changeRoom(ctx context.Context, c caller.Caller, in changeRoomParams) (caller.Continuation, error) {
+func (r *Editor) changeRoom(ctx context.Context, c caller.Caller, in changeRoomParams) (caller.Continuation, error) {
 	name := in.Room
 	e, err := r.require(name)
 	if err != nil {
@@ -302,7 +311,7 @@ func (r *Rooms) changeRoom(ctx context.Context, c caller.Caller, in changeRoomPa
 }
 
 // write runs a transaction and applies it on all nodes. Queued decisions are older, so they are flushed first.
-func (r *Rooms) write(ctx context.Context, f func(storage.Querier) error) error {
+func (r *Editor) write(ctx context.Context, f func(storage.Querier) error) error {
 	if err := r.decisions.Flush(ctx); err != nil {
 		return err
 	}
@@ -322,7 +331,7 @@ type removeRoomParams struct {
 }
 
 // removeRoom deletes a persistent room and its messages. It is for the room's hosts and server moderators.
-func (r *Rooms) removeRoom(ctx context.Context, c caller.Caller, in removeRoomParams) (caller.Continuation, error) {
+func (r *Editor) removeRoom(ctx context.Context, c caller.Caller, in removeRoomParams) (caller.Continuation, error) {
 	name := in.Room
 	e, err := r.require(name)
 	if err != nil {

@@ -9,7 +9,7 @@ import (
 )
 
 // Module returns the methods of persistent rooms, and sends a room's settings to those who join.
-func (r *Rooms) Module() module.Module {
+func (r *Editor) Module() module.Module {
 	return module.Module{
 		Topic: "Persistent rooms",
 		Methods: []caller.Method{
@@ -24,7 +24,7 @@ func (r *Rooms) Module() module.Module {
 			caller.Serve[roomLogResult]("room_log", policy.ManageRoom, r.roomLog, wire.UsesDatabase),
 		},
 		Notifications: []wire.NotificationSpec{noticeRooms.Spec(), noticeSettings.Spec()},
-		Hooks:         module.Hooks{Joined: r.joined, GrantsChanged: r.grantsChanged},
+		Hooks:         module.Hooks{Joined: r.sendSettings},
 		UserData:      []userdata.Provider{{Name: "rooms", Export: r.Export, Erase: r.EraseUser}},
 	}
 }

@@ -13,7 +13,7 @@ import (
 func TestHasBannedSinceIgnoresOlderBans(t *testing.T) {
 	t.Parallel()
 	network, at := netip.MustParsePrefix("198.51.100.7/32"), time.UnixMilli(1e12)
-	var r Rooms
+	var r Catalog
 	r.current.Store(&catalog{byKey: map[int64]*entry{1: {people: map[string]roomdb.Decision{
 		"val": {Role: roleBanned, Network: network.String(), At: at},
 		"kim": {Role: roleBanned, At: at},

@@ -35,7 +35,7 @@ type catalogResponse struct {
 }
 
 // handleCatalog returns one page of the catalog.
-func (r *Rooms) handleCatalog(_ context.Context, _ node.Process, after catalogRequest) (catalogResponse, error) {
+func (r *loader) handleCatalog(_ context.Context, _ node.Process, after catalogRequest) (catalogResponse, error) {
 	c := r.current.Load()
 	if !c.loaded {
 		return catalogResponse{}, mirror.ErrNotLoaded
@@ -57,16 +57,17 @@ func (r *Rooms) handleCatalog(_ context.Context, _ node.Process, after catalogRe
 	return page, nil
 }
 
-func (c cache) Copy(ctx context.Context, from node.Process, _ time.Time) error {
+// Copy implements [mirror.Cache].
+func (r *loader) Copy(ctx context.Context, from node.Process, _ time.Time) error {
 	var snapshot roomdb.Changes
 	for after := int64(0); ; after = snapshot.Rooms[len(snapshot.Rooms)-1].Key {
-		page, err := rpc.Call[catalogResponse](ctx, c.rooms.cfg.Nodes, from, kindCatalog, catalogRequest{after})
+		page, err := rpc.Call[catalogResponse](ctx, r.cfg.Nodes, from, kindCatalog, catalogRequest{after})
 		if err != nil {
 			return err
 		}
 		snapshot.Rooms, snapshot.People = append(snapshot.Rooms, page.Rooms...), append(snapshot.People, page.People...)
 		if !page.More || len(page.Rooms) == 0 {
-			c.rooms.load(snapshot, true)
+			r.load(snapshot, true)
 			return nil
 		}
 	}

@@ -30,7 +30,7 @@ func LevelOf(stored string) policy.Level {
 }
 
 // Level returns a room's setting, which is the default for an ephemeral room. It does not block.
-func (r *Rooms) Level(setting policy.Setting, name string) policy.Level {
+func (r *Catalog) Level(setting policy.Setting, name string) policy.Level {
 	e := cmp.Or(r.current.Load().byName[name], &entry{})
 	switch {
 	case setting == policy.SoundsSetting:
@@ -45,13 +45,13 @@ func (r *Rooms) Level(setting policy.Setting, name string) policy.Level {
 }
 
 // ExcludesModerators reports whether server moderators have no rank in a room. It does not block.
-func (r *Rooms) ExcludesModerators(name string) bool {
+func (r *Catalog) ExcludesModerators(name string) bool {
 	e := r.current.Load().byName[name]
 	return e != nil && e.ExcludeModerators && e.Enter == EnterInvited
 }
 
 // Standing returns what a user is in a room by their token and its stored rules. It does not block.
-func (r *Rooms) Standing(name string, v Viewer) access.Standing {
+func (r *Catalog) Standing(name string, v Viewer) access.Standing {
 	e := r.current.Load().byName[name]
 	standing := access.Standing{Persistent: e != nil, Refusal: r.Admit(name, v.Identity, v.Network)}
 	switch {

@@ -52,7 +52,7 @@ type ViewPerson struct {
 }
 
 // ViewOf returns the pre-join info of a room with the given participants.
-func (r *Rooms) ViewOf(name string, participants int, people []identity.User) View {
+func (r *List) ViewOf(name string, participants int, people []identity.User) View {
 	v := View{Room: name, Participants: participants, People: make([]ViewPerson, len(people))}
 	for i, user := range people {
 		v.People[i] = ViewPerson{ID: user.ID, Name: user.Name}
@@ -64,7 +64,7 @@ func (r *Rooms) ViewOf(name string, participants int, people []identity.User) Vi
 }
 
 // Occupied returns the occupied persistent rooms that a user can join now, fullest first.
-func (r *Rooms) Occupied(ctx context.Context, who identity.Identity, network netip.Prefix) []View {
+func (r *List) Occupied(ctx context.Context, who identity.Identity, network netip.Prefix) []View {
 	known := r.current.Load()
 	open := []View{}
 	for name, occupancy := range r.cfg.Occupancy.Occupancy(ctx, occupancyMaxAge) {
@@ -105,7 +105,7 @@ func (e *entry) canJoin(who identity.Identity, participants, serverLimit int) bo
 
 // NameVariants returns up to n persistent or occupied rooms whose names differ from name only in case or width, fullest
 // first.
-func (r *Rooms) NameVariants(ctx context.Context, name string, n int) []string {
+func (r *List) NameVariants(ctx context.Context, name string, n int) []string {
 	occupancy := r.cfg.Occupancy.Occupancy(ctx, occupancyMaxAge)
 	found := r.nameIndex.find(name, func(each func(string)) {
 		for other := range occupancy {

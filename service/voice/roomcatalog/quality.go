@@ -9,7 +9,7 @@ import (
 )
 
 // CheckQuality returns a protocol error if an audio bitrate cap is out of range.
-func (r *Rooms) CheckQuality(quality int) error {
+func (r *Editor) CheckQuality(quality int) error {
 	most := room.MaxQuality
 	if r.cfg.Quality != 0 {
 		most = min(most, r.cfg.Quality)
@@ -21,14 +21,14 @@ func (r *Rooms) CheckQuality(quality int) error {
 }
 
 // SetQuality changes a persistent room's audio bitrate cap, as change_room does.
-func (r *Rooms) SetQuality(
+func (r *Editor) SetQuality(
 	ctx context.Context, c caller.Caller, name string, quality int,
 ) (caller.Continuation, error) {
 	return r.changeSettings(ctx, c, name, settingsParams{Quality: &quality})
 }
 
 // changeSettings is change_room without a result.
-func (r *Rooms) changeSettings(
+func (r *Editor) changeSettings(
 	ctx context.Context, c caller.Caller, name string, in settingsParams,
 ) (caller.Continuation, error) {
 	change, err := r.changeRoom(ctx, c, changeRoomParams{Room: name, settingsParams: in})

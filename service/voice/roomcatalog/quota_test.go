@@ -12,7 +12,7 @@ import (
 )
 
 // makeAll adds rooms to a catalog until the creators' quota is exhausted.
-func makeAll(r *Rooms, n *catalogBuilder, maker func(i int) quota.Key) (made int) {
+func makeAll(r *Editor, n *catalogBuilder, maker func(i int) quota.Key) (made int) {
 	for {
 		h := maker(made)
 		if !r.hasQuota(h, 1000, func(*entry) int { return 1 }) {
@@ -26,7 +26,7 @@ func makeAll(r *Rooms, n *catalogBuilder, maker func(i int) quota.Key) (made int
 
 func TestRoomQuotaPerNetworkAndUser(t *testing.T) {
 	t.Parallel()
-	r := new(Rooms)
+	r := &Editor{Decisions: &Decisions{Catalog: new(Catalog)}}
 	all := newCatalogBuilder(emptyCatalog(nil, true))
 	r.current.Store(&all.catalog)
 	greedy := netip.MustParsePrefix("203.0.113.7/32")

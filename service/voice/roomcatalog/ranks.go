@@ -25,7 +25,7 @@ func isAbove(a, b string) bool {
 
 // DecidedBy returns the rank behind the stored ban or demotion that giving a user this role would lift, or 0. It does
 // not block.
-func (r *Rooms) DecidedBy(name, user, role string) policy.Rank {
+func (r *Catalog) DecidedBy(name, user, role string) policy.Rank {
 	e := r.current.Load().byName[name]
 	if e == nil {
 		return 0
@@ -38,7 +38,7 @@ func (r *Rooms) DecidedBy(name, user, role string) policy.Rank {
 
 // CheckAmongHosts returns an error if giving a user a role, or "banned", is more than one host may do to another. It
 // does not block.
-func (r *Rooms) CheckAmongHosts(c caller.Caller, name, user, role string) error {
+func (r *Catalog) CheckAmongHosts(c caller.Caller, name, user, role string) error {
 	e := r.current.Load().byName[name]
 	if e == nil || user == c.User.ID || c.RankIn(name) >= policy.Moderator {
 		return nil
@@ -98,7 +98,7 @@ func (e *entry) keepsIssuer(user, role string, by policy.Rank) bool {
 
 // hostIssuers returns who gave a user the host role, who gave it to them, and so on. restricted is set if a server
 // moderator has since banned, demoted or muted one of them in the room.
-func (r *Rooms) hostIssuers(e *entry, user string) (issuers []string, restricted bool) {
+func (r *Catalog) hostIssuers(e *entry, user string) (issuers []string, restricted bool) {
 	isNew := func(by string) bool { return by != "" && by != user && !slices.Contains(issuers, by) }
 	for by := e.hostIssuer(user); isNew(by) && len(issuers) < maxIssuers; by = e.hostIssuer(by) {
 		issuers = append(issuers, by)
@@ -136,13 +136,13 @@ func (e *entry) decidedForGuest(network, role string) (rank policy.Rank) {
 }
 
 // IsReplaced reports whether another user has created a persistent room of this name since a time. It does not block.
-func (r *Rooms) IsReplaced(name, user string, since time.Time) bool {
+func (r *Catalog) IsReplaced(name, user string, since time.Time) bool {
 	e := r.current.Load().byName[name]
 	return e != nil && e.CreatedAt.After(since) && e.Maker != user
 }
 
 // isSuspended reports whether a user's host role is suspended.
-func (r *Rooms) isSuspended(e *entry, user string) bool {
+func (r *Catalog) isSuspended(e *entry, user string) bool {
 	issuers, restricted := r.hostIssuers(e, user)
 	return restricted || slices.ContainsFunc(issuers, r.cfg.IsRestricted)
 }

@@ -48,7 +48,7 @@ type roomPeopleResult struct {
 }
 
 // roomPeople lists the roles, bans and server mutes of a persistent room. It is for the room's hosts and server moderators.
-func (r *Rooms) roomPeople(ctx context.Context, c caller.Caller, in roomPeopleParams) (caller.Continuation, error) {
+func (r *Editor) roomPeople(ctx context.Context, c caller.Caller, in roomPeopleParams) (caller.Continuation, error) {
 	e, err := r.require(in.Room)
 	if err != nil {
 		return nil, err
@@ -99,7 +99,7 @@ func (in roomRoleParams) Escalation(caller.Caller) policy.Action {
 // setRoomRole assigns a role in a persistent room. The user need not be present, and the role grants access to an
 // invitation-only room. It is for the room's hosts and server moderators. Moderators can also use it on an ephemeral
 // room, where it lasts while the room is occupied.
-func (r *Rooms) setRoomRole(ctx context.Context, c caller.Caller, in roomRoleParams) (caller.Continuation, error) {
+func (r *Editor) setRoomRole(ctx context.Context, c caller.Caller, in roomRoleParams) (caller.Continuation, error) {
 	name, user, role := in.Room, in.User, ""
 	if in.Role != nil {
 		role = *in.Role
@@ -210,7 +210,7 @@ func (r *Rooms) setRoomRole(ctx context.Context, c caller.Caller, in roomRolePar
 
 // checkRanks returns an error if a new role restricts a user of higher rank than the caller, or lifts a decision of
 // one. Revoking a role may take away access.
-func (r *Rooms) checkRanks(
+func (r *Editor) checkRanks(
 	ctx context.Context, c caller.Caller, name, user, before, role string, decidedBy policy.Rank,
 ) error {
 	on := caller.Target{Room: name, DecidedBy: decidedBy}
@@ -231,7 +231,7 @@ func (e *entry) checkBlocks(c caller.Caller, user, before, role string) error {
 }
 
 // decideEphemeral assigns or revokes a role in an ephemeral room.
-func (r *Rooms) decideEphemeral(ctx context.Context, c caller.Caller, name, user, role string) error {
+func (r *Editor) decideEphemeral(ctx context.Context, c caller.Caller, name, user, role string) error {
 	people, _, err := r.cfg.Occupancy.Roster(ctx, name)
 	if err != nil {
 		return err
@@ -249,7 +249,7 @@ func (r *Rooms) decideEphemeral(ctx context.Context, c caller.Caller, name, user
 }
 
 // nextDecisionTime returns a timestamp after all earlier decisions about a user, including those in the live room.
-func (r *Rooms) nextDecisionTime(of int64, user string) time.Time {
+func (r *Editor) nextDecisionTime(of int64, user string) time.Time {
 	e := r.current.Load().byKey[of]
 	if e == nil {
 		return nowMillis() // removed concurrently
@@ -305,7 +305,7 @@ type roomLogResult struct {
 
 // roomLog returns 50 entries of a persistent room's audit log, newest first. It is for the room's hosts and server
 // moderators.
-func (r *Rooms) roomLog(ctx context.Context, _ caller.Caller, in roomLogParams) (caller.Continuation, error) {
+func (r *Editor) roomLog(ctx context.Context, _ caller.Caller, in roomLogParams) (caller.Continuation, error) {
 	before := 0 // no cursor
 	if in.Before != nil {
 		before = *in.Before

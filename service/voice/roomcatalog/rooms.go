@@ -1,7 +1,6 @@
 // Package roomcatalog manages persistent rooms: their settings, access control and moderation decisions.
 //
-// [Rooms] mirrors all of them on every node (catalog.go), so that joins never wait for the database. The package also
-// serves room lists and occupancy, for ephemeral rooms too (list.go, watch.go, prejoin.go).
+// Every node has all of them in memory (loader.go), so that joins never wait for the database. [Rooms] names the parts.
 package roomcatalog
 
 import (
@@ -9,16 +8,13 @@ import (
 	"log/slog"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"hubbub/api/access"
 	"hubbub/api/caller"
 	"hubbub/api/grants"
-	"hubbub/api/mirror"
 	"hubbub/api/records"
 	"hubbub/cluster/rpc"
 	"hubbub/internal/policy"
-	"hubbub/internal/quota"
 	"hubbub/internal/storage"
 	"hubbub/internal/storage/behind"
 	"hubbub/internal/task"
@@ -52,11 +48,16 @@ type Config struct {
 	Occupancy  Occupancy
 	Moderation Moderation
 	// Seats returns this node's seats in a room. It must not block.
-	Seats func(room string) []Seat
+	Seats func(room string) []caller.Seat
 	// Identify returns a seat's current user. It must not block.
 	Identify func(caller.Seat) Viewer
 	// Changed is called when a room's rules may have changed. It must not block.
 	Changed func()
+	// Watch has a function called whenever a user's restrictions may have changed. That function does not block.
+	Watch func(func())
+	// Reconcile is called after a room's rules have changed, with no lock held, and before the request that has changed
+	// them returns. It must not block.
+	Reconcile func(room string)
 	// Ranks returns users' ranks on the server. It may wait briefly for other nodes.
 	Ranks func(ctx context.Context, users ...string) map[string]policy.Rank
 	// AddressesOf returns the networks that a user has recently connected from. It may wait briefly for other nodes.
@@ -76,58 +77,47 @@ type Config struct {
 	Log    *slog.Logger
 }
 
-// Rooms is the catalog of persistent rooms. It is safe for concurrent use.
+// Rooms are the parts of the feature.
 type Rooms struct {
-	cfg  Config
-	ctx  context.Context
-	log  *slog.Logger
-	rate *quota.NetworkLimiter // changes, by network
+	Catalog   *Catalog
+	Decisions *Decisions
+	Editor    *Editor
+	List      *List
+}
 
+// Catalog answers from memory what persistent rooms there are, and who may do what in them. It is safe for concurrent
+// use.
+type Catalog struct {
+	cfg Config
+	ctx context.Context
+	log *slog.Logger
+
+	mu      sync.Mutex // held while current is replaced
 	current atomic.Pointer[catalog]
 	hosts   atomic.Pointer[hostIndex]
-	mirror  *mirror.Mirror
-
-	mu sync.Mutex // held while current is replaced
-
-	decisions *behind.Queue[auditEntry]
-	saved     chan struct{} // signals that the other nodes have decisions to load
-	lostAt    atomic.Int64  // when a decision was last dropped, in Unix milliseconds
-
-	restricted chan struct{} // signals that a suspension may have begun or ended
-
-	watch     watch
-	nameIndex nameIndex
 }
 
 // New loads the catalog and keeps it current until ctx is done. Call it before cfg.Nodes starts.
-func New(ctx context.Context, cfg Config) *Rooms {
-	r := &Rooms{
-		cfg: cfg, ctx: ctx, log: cfg.Log, rate: quota.NewNetworkLimiter(time.Second/changesPerSecond, changeBurst),
-		saved: make(chan struct{}, 1), restricted: make(chan struct{}, 1),
+func New(ctx context.Context, cfg Config) Rooms {
+	c := &Catalog{cfg: cfg, ctx: ctx, log: cfg.Log}
+	c.current.Store(emptyCatalog(&c.cfg, cfg.Storage == nil))
+	decisions := newDecisions(c)
+	rpc.Handle(cfg.Nodes, kindRoleOverride, decisions.handleRoleOverride)
+	rpc.Handle(cfg.Nodes, kindDefaultRole, decisions.handleDefaultRole)
+	loading := &loader{Decisions: decisions, restricted: make(chan struct{}, 1)}
+	if cfg.Storage != nil {
+		loading.start()
 	}
-	r.decisions = r.newDecisionQueue()
-	r.current.Store(emptyCatalog(&r.cfg, cfg.Storage == nil))
-	rpc.Handle(cfg.Nodes, kindRoleOverride, r.handleRoleOverride)
-	rpc.Handle(cfg.Nodes, kindDefaultRole, r.handleDefaultRole)
-	if cfg.Storage == nil {
-		return r
+	return Rooms{
+		Catalog:   c,
+		Decisions: decisions,
+		Editor:    &Editor{Decisions: decisions, mirror: loading.mirror},
+		List:      &List{Catalog: c},
 	}
-	cfg.Records.Subscribe(r.groupsChanged)
-	cfg.Records.Subscribe(r.serverMutesChanged)
-	rpc.Handle(cfg.Nodes, kindCatalog, r.handleCatalog)
-	rpc.Handle(cfg.Nodes, kindUnsavedDecision, r.handleDecisionCopy)
-	r.mirror = mirror.New(
-		mirror.Config{Name: "rooms", Expire: r.expire, Nodes: cfg.Nodes, Tasks: cfg.Tasks, Log: cfg.Log}, cache{r})
-	r.mirror.Start(ctx)
-	r.cfg.Tasks.Loop(r.ctx, r.saveLoop)
-	r.cfg.Tasks.Loop(r.ctx, r.announceLoop)
-	r.cfg.Tasks.Loop(r.ctx, r.suspensionLoop)
-	r.RestrictionsChanged()
-	return r
 }
 
 // Find returns a persistent room by name. It does not block.
-func (r *Rooms) Find(name string) (roomdb.Room, bool) {
+func (r *Catalog) Find(name string) (roomdb.Room, bool) {
 	e := r.current.Load().byName[name]
 	if e == nil {
 		return roomdb.Room{}, false
@@ -136,7 +126,7 @@ func (r *Rooms) Find(name string) (roomdb.Room, bool) {
 }
 
 // NeedsInvitation reports whether guests need an invitation to a room.
-func (r *Rooms) NeedsInvitation(name string) bool {
+func (r *Catalog) NeedsInvitation(name string) bool {
 	e := r.current.Load().byName[name]
 	return e != nil && e.Enter != EnterLink
 }

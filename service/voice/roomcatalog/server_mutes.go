@@ -46,7 +46,7 @@ type serverMuteObject struct {
 	Locked bool `json:"locked,omitempty"`
 }
 
-func (r *Rooms) serverMutesOnWire(e *entry, rank policy.Rank) (all []serverMuteObject) {
+func (r *Editor) serverMutesOnWire(e *entry, rank policy.Rank) (all []serverMuteObject) {
 	for _, record := range r.cfg.Records.Of(kindServerMute, recordOwner(e.Key)) {
 		stored := decodeMute(record)
 		all = append(all, serverMuteObject{
@@ -58,7 +58,7 @@ func (r *Rooms) serverMutesOnWire(e *entry, rank policy.Rank) (all []serverMuteO
 
 // ServerMuted returns the user of a persistent room's stored server mute and the rank behind it, or false if there is
 // none. It does not block.
-func (r *Rooms) ServerMuted(name, user string) (live.Person, policy.Rank, bool) {
+func (r *Catalog) ServerMuted(name, user string) (live.Person, policy.Rank, bool) {
 	e := r.current.Load().byName[name]
 	if e == nil {
 		return live.Person{}, 0, false
@@ -73,7 +73,7 @@ func (r *Rooms) ServerMuted(name, user string) (live.Person, policy.Rank, bool) 
 }
 
 // serverMutesChanged applies stored server mutes to live rooms, whose owner node may have missed the decision.
-func (r *Rooms) serverMutesChanged(changed []records.Record) {
+func (r *loader) serverMutesChanged(changed []records.Record) {
 	rooms := r.current.Load().byKey
 	for _, record := range changed {
 		key, _ := strconv.ParseInt(strings.TrimPrefix(record.Owner, "room "), 10, 64) // see recordOwner
@@ -84,7 +84,7 @@ func (r *Rooms) serverMutesChanged(changed []records.Record) {
 }
 
 // serverMutes returns the stored server mutes of a persistent room.
-func (r *Rooms) serverMutes(e *entry) (all []room.Decision) {
+func (r *Catalog) serverMutes(e *entry) (all []room.Decision) {
 	for _, record := range r.cfg.Records.Of(kindServerMute, recordOwner(e.Key)) {
 		stored := decodeMute(record)
 		d := room.Decision{
@@ -117,7 +117,7 @@ func muteRecord(key int64, user, name, origin string, at time.Time, rank policy.
 
 // SaveServerMute stores or lifts a server mute in a persistent room, so that it outlasts the room becoming empty. It
 // does nothing for an ephemeral room. rank is recorded with a mute, and otherwise the highest whose mutes are lifted.
-func (r *Rooms) SaveServerMute(
+func (r *Decisions) SaveServerMute(
 	ctx context.Context, name string, by quota.Key, rank policy.Rank, target live.Person, muted bool, at time.Time,
 ) error {
 	e := r.current.Load().byName[name]
@@ -147,7 +147,7 @@ func (r *Rooms) SaveServerMute(
 }
 
 // importServerMutes stores the server mutes of a room that has just become persistent.
-func (r *Rooms) importServerMutes(
+func (r *Editor) importServerMutes(
 	ctx context.Context, name string, key int64, by quota.Key, mutes []room.Decision,
 ) error {
 	var all []records.Record
@@ -161,7 +161,7 @@ func (r *Rooms) importServerMutes(
 }
 
 // removeRecords deletes the server mutes and group roles of a removed room.
-func (r *Rooms) removeRecords(ctx context.Context, key int64) error {
+func (r *Editor) removeRecords(ctx context.Context, key int64) error {
 	var all []records.Record
 	for _, kind := range []records.Kind{kindServerMute, groups.KindRoomRole, kindGroupIssuer} {
 		all = append(all, r.cfg.Records.Of(kind, recordOwner(key))...)

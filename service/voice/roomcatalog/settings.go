@@ -30,6 +30,10 @@ type settingsParams struct {
 	Enter *string `json:"enter,omitempty" enum:"link,members,invited"`
 	// With `enter: invited`, server moderators need a role of their own, like members. Owners and API keys do not.
 	ExcludeModerators *bool `json:"excludeModerators,omitempty"`
+	// Participants whom `enter` does not admit are removed. Otherwise those who were present before it changed stay.
+	RemoveUnadmitted *bool `json:"removeUnadmitted,omitempty"`
+	// A change of who can read the room adds a system message to its chat.
+	AnnounceReaders *bool `json:"announceReaders,omitempty"`
 	// Who joins as a speaker.
 	Speak *string `json:"speak,omitempty" enum:"all,members,hosts"`
 	// Message retention in days. -1 is forever, and 0 stores nothing.
@@ -65,7 +69,7 @@ type settingsParams struct {
 }
 
 // apply validates the params and merges them into a room's settings.
-func (r *Rooms) apply(in settingsParams, name string, s roomdb.Settings) (roomdb.Settings, error) {
+func (r *Editor) apply(in settingsParams, name string, s roomdb.Settings) (roomdb.Settings, error) {
 	if in.Title != nil {
 		s.Title = strings.TrimSpace(*in.Title)
 		if s.Title == name {
@@ -93,6 +97,12 @@ func (r *Rooms) apply(in settingsParams, name string, s roomdb.Settings) (roomdb
 	}
 	if in.ExcludeModerators != nil {
 		s.ExcludeModerators = *in.ExcludeModerators
+	}
+	if in.RemoveUnadmitted != nil {
+		s.RemoveUnadmitted = *in.RemoveUnadmitted
+	}
+	if in.AnnounceReaders != nil {
+		s.AnnounceReaders = *in.AnnounceReaders
 	}
 	if in.Speak != nil {
 		s.Speak = *in.Speak

@@ -20,7 +20,7 @@ func setSpeech(in settingsParams, s *roomdb.Settings) error {
 }
 
 // SetSpeech changes a persistent room's language and vocabulary, unless they are nil, as change_room does.
-func (r *Rooms) SetSpeech(
+func (r *Editor) SetSpeech(
 	ctx context.Context, c caller.Caller, name string, language, vocabulary *string,
 ) (caller.Continuation, error) {
 	return r.changeSettings(ctx, c, name, settingsParams{Language: language, Vocabulary: vocabulary})

@@ -34,7 +34,7 @@ type watch struct {
 
 // Watch subscribes a client to the room list until Unwatch or disconnection. reply is called with the current list
 // before the first notification.
-func (r *Rooms) Watch(ctx context.Context, seat caller.Seat, reply func(wire.Encoded)) {
+func (r *List) Watch(ctx context.Context, seat caller.Seat, reply func(wire.Encoded)) {
 	w := &r.watch
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -59,14 +59,14 @@ func (r *Rooms) Watch(ctx context.Context, seat caller.Seat, reply func(wire.Enc
 }
 
 // Unwatch ends a subscription. It is idempotent.
-func (r *Rooms) Unwatch(seat caller.Seat) {
+func (r *List) Unwatch(seat caller.Seat) {
 	r.watch.mu.Lock()
 	defer r.watch.mu.Unlock()
 	delete(r.watch.watchers, seat)
 }
 
 // watchLoop publishes updates until no watchers remain.
-func (r *Rooms) watchLoop() {
+func (r *List) watchLoop() {
 	ticker := time.NewTicker(watchInterval)
 	defer ticker.Stop()
 	for {

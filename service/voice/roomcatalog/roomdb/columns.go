@@ -7,7 +7,8 @@ import (
 
 // settingsColumns lists the columns of Settings, in the order of fields. A new setting is added to both.
 const settingsColumns = "title, topic, enter, speak, keep, places, asides, quality, idle_after, idle_room, sounds, record, " +
-	"category, list_position, text_only, announcement, slow_mode, language, vocabulary, protect_creator, exclude_moderators"
+	"category, list_position, text_only, announcement, slow_mode, language, vocabulary, protect_creator, exclude_moderators, " +
+	"remove_unadmitted, announce_readers"
 
 // fields returns pointers to the settings, for use as scan targets or as query arguments.
 func (s *Settings) fields() []any {
@@ -16,7 +17,7 @@ func (s *Settings) fields() []any {
 		&s.Sounds, &s.Record,
 		&s.Category, &s.Position, &s.TextOnly, &s.Announcement, &s.SlowMode, &s.Language, &s.Vocabulary,
 		&s.ProtectCreator,
-		&s.ExcludeModerators,
+		&s.ExcludeModerators, &s.RemoveUnadmitted, &s.AnnounceReaders,
 	}
 }
 

@@ -45,6 +45,9 @@ type Settings struct {
 	ProtectCreator bool // from other hosts; it is set only when the room is created
 	// ExcludeModerators makes server moderators need a role of their own to enter a room that needs an invitation.
 	ExcludeModerators bool
+	// RemoveUnadmitted removes the participants whom Enter does not admit. Otherwise those who came earlier stay.
+	RemoveUnadmitted bool
+	AnnounceReaders  bool // a change of who can read the room gets a system message
 }
 
 // Room is a persistent room.
@@ -61,8 +64,12 @@ type Room struct {
 	Network      string    // creator's network
 	CreatedAt    time.Time
 	Removed      bool
-	// EnterAt is when Enter was last changed, as far as the audit log knows, or else CreatedAt. Zero from older nodes.
-	EnterAt time.Time
+	// EnterAt and SpeakAt are when Enter and Speak were last changed, as far as the audit log knows, or else CreatedAt.
+	// They are zero from older nodes.
+	EnterAt, SpeakAt time.Time
+	// LinksSince is when the room opened as an ephemeral one, if it has kept the invitations of that time. Otherwise it
+	// is zero.
+	LinksSince time.Time
 }
 
 // Changes is an incremental update of the catalog.
@@ -95,14 +102,16 @@ func roomsSince(ctx context.Context, q storage.Querier, after int64) ([]Room, er
 		SELECT rooms.key, rooms.name, conversation, locked, locked_at,
 			inviting, inviting_at, coalesce(people.id, ''), network, created_at, removed_at <> 0,
 			coalesce((SELECT max(at) FROM room_log WHERE room = rooms.key AND changes LIKE '%"enter":%'), created_at),
-			`+settingsColumns+`
+			coalesce((SELECT max(at) FROM room_log WHERE room = rooms.key AND changes LIKE '%"speak":%'), created_at),
+			links_since, `+settingsColumns+`
 		FROM rooms LEFT JOIN people ON people.key = rooms.maker
 		WHERE changed > $1`, []any{after},
 		func(r *Room) []any {
 			return append([]any{
 				&r.Key, &r.Name, &r.Conversation, &r.Locked, storage.OptionalTime(&r.LockedAt), &r.Inviting,
 				storage.OptionalTime(&r.InvitingAt), &r.Maker, &r.Network, storage.OptionalTime(&r.CreatedAt),
-				&r.Removed, storage.OptionalTime(&r.EnterAt),
+				&r.Removed, storage.OptionalTime(&r.EnterAt), storage.OptionalTime(&r.SpeakAt),
+				storage.OptionalTime(&r.LinksSince),
 			}, r.fields()...)
 		})
 }
@@ -128,11 +137,12 @@ func Create(ctx context.Context, q storage.Querier, r Room, creator person.Perso
 	}
 	err = q.QueryRowContext(ctx, `
 		INSERT INTO rooms (name, conversation, locked, locked_at, maker, network, created_at, removed_at, changed, inviting, inviting_at,
-			`+settingsColumns+`)
-		VALUES ($1, $2, $3, $4, $5, $6, $7, 0, $8, $9, $10, `+settingsPlaceholders(11)+`) ON CONFLICT (name) DO NOTHING RETURNING key`,
+			links_since, `+settingsColumns+`)
+		VALUES ($1, $2, $3, $4, $5, $6, $7, 0, $8, $9, $10, $11, `+settingsPlaceholders(12)+`) ON CONFLICT (name) DO NOTHING RETURNING key`,
 		append([]any{
 			r.Name, int64(conv), asInteger(r.Locked), storage.OptionalMillis(r.LockedAt), by, r.Network,
 			r.CreatedAt.UnixMilli(), changed, asInteger(r.Inviting), storage.OptionalMillis(r.InvitingAt),
+			storage.OptionalMillis(r.LinksSince),
 		}, r.fields()...)...).Scan(&key)
 	if errors.Is(err, sql.ErrNoRows) {
 		return 0, ErrExists
