@@ -143,7 +143,7 @@
 {:else if calls.outgoing && route.kind !== "call"}
   <OutgoingCall person={calls.outgoing.person} media={calls.outgoing.media} />
 {/if}
-{#if calls.outcome}<CallOutcome outcome={calls.outcome} />{/if}
+{#if calls.outcomes.shown}<CallOutcome outcome={calls.outcomes.shown} />{/if}
 
 <!-- A room renders its own toasts. -->
 {#if route.kind !== "room" || (inHome && !home.inVoiceRoom)}<ToastList />{/if}

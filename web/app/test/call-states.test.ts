@@ -55,22 +55,22 @@ test.each([
   await place();
   expect(calls.outgoing?.call).toEqual(outgoing);
   becomes(outgoing, state);
-  expect([calls.outgoing, calls.outcome?.kind]).toEqual([null, kind]);
+  expect([calls.outgoing, calls.outcomes.shown?.kind]).toEqual([null, kind]);
   vi.advanceTimersByTime(9_000);
-  expect(calls.outcome).toBeNull();
+  expect(calls.outcomes.shown).toBeNull();
 });
 
 test.each(["busy", "offline", "forbidden"] as const)("a call that is refused says why: %s", async (reason) => {
   client.call.mockRejectedValue(new HubbubError(486, reason, "no"));
   await calls.place(bob);
-  expect([calls.outgoing, calls.outcome?.kind, calls.busy]).toEqual([null, reason, false]);
+  expect([calls.outgoing, calls.outcomes.shown?.kind, calls.busy]).toEqual([null, reason, false]);
 });
 
 test("a call that is refused because the user is in one elsewhere says so", async () => {
   Object.assign(client, { calls: [{ ...outgoing, state: "accepted" }] });
   client.call.mockRejectedValue(new HubbubError(486, "busy", "no"));
   await calls.place(bob);
-  expect([calls.outgoing, calls.outcome?.kind]).toEqual([null, "inCall"]);
+  expect([calls.outgoing, calls.outcomes.shown?.kind]).toEqual([null, "inCall"]);
 });
 
 test("a call cancelled before the response is hung up afterwards", async () => {
@@ -94,7 +94,7 @@ test.each([
   client.emit("call", incoming);
   expect(calls.incoming).toEqual([incoming]);
   becomes(incoming, state);
-  expect([calls.incoming, calls.outcome?.kind]).toEqual([[], kind]);
+  expect([calls.incoming, calls.outcomes.shown?.kind]).toEqual([[], kind]);
   expect(client.join).not.toHaveBeenCalled();
 });
 
@@ -118,7 +118,7 @@ test("accepting a call leaves the room and offers to return", async () => {
   calls.hangUp();
   expect(client.hangup).toHaveBeenCalledWith("c1");
   expect([room.leave.mock.calls.length, navigation.place.kind]).toEqual([1, "lobby"]);
-  expect(calls.outcome).toMatchObject({ kind: "ended", person: bob, duration: 65_000, back: "tea" });
+  expect(calls.outcomes.shown).toMatchObject({ kind: "ended", person: bob, duration: 65_000, back: "tea" });
 });
 
 type Control = "mute" | "deafen";
@@ -225,7 +225,12 @@ test("a call answered on another device is not joined", async () => {
   client.calls = [{ ...incoming, state: "accepted" }];
   client.emit("call", incoming);
   await calls.accept(incoming);
-  expect([calls.incoming, calls.current, calls.busy, calls.outcome?.kind]).toEqual([[], null, false, "elsewhere"]);
+  expect([calls.incoming, calls.current, calls.busy, calls.outcomes.shown?.kind]).toEqual([
+    [],
+    null,
+    false,
+    "elsewhere",
+  ]);
   expect(client.join).not.toHaveBeenCalled();
 });
 
@@ -272,7 +277,7 @@ test("an outgoing call is joined only on the device that placed it", async () =>
   await vi.advanceTimersByTimeAsync(0);
   expect([calls.current?.id, calls.outgoing]).toEqual(["c2", null]);
   becomes(outgoing, "ended");
-  expect([calls.current, calls.outcome?.kind]).toEqual([null, "ended"]);
+  expect([calls.current, calls.outcomes.shown?.kind]).toEqual([null, "ended"]);
 });
 
 test.each(["before", "after"])(
@@ -285,7 +290,7 @@ test.each(["before", "after"])(
     });
     void calls.place(bob);
     await vi.advanceTimersByTimeAsync(3_000);
-    expect([calls.incoming, calls.outgoing, calls.outcome]).toEqual([[incoming], null, null]);
+    expect([calls.incoming, calls.outgoing, calls.outcomes.shown]).toEqual([[incoming], null, null]);
   },
 );
 
@@ -293,7 +298,7 @@ test("a conflict without a crossing call is reported", async () => {
   client.call.mockRejectedValue(new HubbubError(409, "conflict", "in a call already"));
   void calls.place(bob);
   await vi.advanceTimersByTimeAsync(3_000);
-  expect([calls.outgoing, calls.outcome?.kind]).toEqual([null, "failed"]);
+  expect([calls.outgoing, calls.outcomes.shown?.kind]).toEqual([null, "failed"]);
 });
 
 async function takeCallAndHangUp(): Promise<void> {
@@ -324,8 +329,8 @@ test.each<[string, () => Promise<unknown>]>([
   });
   await takeCallAndHangUp();
   await anotherCall();
-  expect(calls.outcome?.back).toBe("tea");
-  calls.dismiss();
+  expect(calls.outcomes.shown?.back).toBe("tea");
+  calls.outcomes.dismiss();
   await anotherCall();
-  expect(calls.outcome?.back ?? "").toBe("");
+  expect(calls.outcomes.shown?.back ?? "").toBe("");
 });

@@ -1,6 +1,6 @@
 import { describe, expect, test, vi } from "vitest";
 import { duration } from "../src/text/duration";
-import { suspendedCall, type SuspendedCall } from "../src/state/app/suspended";
+import { suspendedCall, takeCall, type SuspendedCall } from "../src/state/app/suspended";
 import { changesUser, readToken, takeToken } from "../src/text/access-token";
 
 test.each([
@@ -83,4 +83,18 @@ describe("token claims", () => {
     ["no token at all", "nonsense", {}],
     ["other types", token({ name: 7, hubbub: { room: [] } }), {}],
   ])("%s", (_, text, said) => expect(readToken(text)).toEqual(said));
+});
+
+test("returns to a group call only as long as to a room", () => {
+  const tab = storage();
+  const takenAfter = (call: SuspendedCall, away: number) => {
+    suspendedCall.save(call, tab);
+    return takeCall(tab, call.at + away) !== undefined;
+  };
+  const ofGroup = { ...kept, group: { room: "call:chat:1" } };
+  expect([takenAfter(ofGroup, 2_000), takenAfter(ofGroup, 40_000), takenAfter(kept, 40_000)]).toEqual([
+    true,
+    false,
+    true,
+  ]);
 });

@@ -124,7 +124,7 @@ test("a user called out of a room can return to it", async () => {
   expect([app.navigation.room, ...now()]).toEqual(["", "call", true, "talking"]);
   client.emit("call", { ...call, state: "ended" });
   expect(now()).toEqual(["lobby", true, "trying"]);
-  await app.rooms.rejoin(app.calls.outcome!.back);
+  await app.rooms.rejoin(app.calls.outcomes.shown!.back);
   expect([app.navigation.room, ...now()]).toEqual(["tea", "room", true, "talking"]);
 });
 
@@ -169,7 +169,7 @@ test("a call that ended during a reload is reported", async () => {
     removeItem: () => {},
   });
   app = new App(() => client as unknown as VoiceClient);
-  await vi.waitFor(() => expect(app.calls.outcome).toMatchObject({ kind: "ended", person: ben, back: "tea" }));
+  await vi.waitFor(() => expect(app.calls.outcomes.shown).toMatchObject({ kind: "ended", person: ben, back: "tea" }));
   expect(app.navigation.place.kind).toBe("lobby");
 });
 

@@ -2,7 +2,7 @@
   import { prefersReducedMotion } from "svelte/motion";
   import { fly } from "svelte/transition";
   import { useCalls, useConnection, useNavigation, usePage, usePeople, useRooms } from "../state/context";
-  import type { Outcome } from "../state/room/calls.svelte";
+  import type { Outcome } from "../state/room/call-outcomes.svelte";
   import { isCallRoom } from "../state/room/describe-end";
   import Icon from "../ui/Icon.svelte";
   import { duration } from "../text/duration";
@@ -31,7 +31,7 @@
     const { place } = navigation;
     await rooms.rejoin(outcome.back);
     // The offer stays if the user declined to join a recorded room.
-    if (navigation.place !== place) calls.dismiss();
+    if (navigation.place !== place) calls.outcomes.dismiss();
   }
   const mayCall = $derived(again !== "" && connection.client !== null && connection.may("call") && !calls.busy);
 </script>
@@ -42,10 +42,10 @@
   aria-label={isOfGroup ? t.group : t.with(users.label(outcome.person))}
   data-above-toasts
   transition:fly={{ y: -10, duration: prefersReducedMotion.current ? 0 : 200 }}
-  onpointerenter={() => calls.readOutcome(true)}
-  onpointerleave={() => calls.readOutcome(false)}
-  onfocusin={() => calls.readOutcome(true)}
-  onfocusout={() => calls.readOutcome(false)}
+  onpointerenter={() => calls.outcomes.read(true)}
+  onpointerleave={() => calls.outcomes.read(false)}
+  onfocusin={() => calls.outcomes.read(true)}
+  onfocusout={() => calls.outcomes.read(false)}
 >
   <p role="status">
     {text}
@@ -77,7 +77,7 @@
       {/if}
     </div>
   {/if}
-  <button type="button" class="icon-button" aria-label={language.t.app.close} onclick={() => calls.dismiss()}>
+  <button type="button" class="icon-button" aria-label={language.t.app.close} onclick={() => calls.outcomes.dismiss()}>
     <Icon name="close" size={20} />
   </button>
 </aside>

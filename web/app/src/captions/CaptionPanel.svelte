@@ -22,12 +22,16 @@
   const roomInfo = $derived.by(useRoomPart("roomInfo"));
   const t = $derived(language.t.captions);
   const words = $derived(captionWords(language.locale));
-  const { peer } = $derived(captions);
-  /** Why the other side of a call has no captions. */
+  const maxNotices = 3;
+  const { peers, reader } = $derived(captions);
+  /** Why others in a call have no captions. */
   const peerNotice = $derived.by(() => {
-    if (!peer || !captions.fromDevices) return "";
-    const state = selfCaptioningOf(peer);
-    return state === "on" ? "" : words.call[state](users.label(peer));
+    if (!captions.fromDevices) return "";
+    const sentences = peers.flatMap((peer) => {
+      const state = selfCaptioningOf(peer);
+      return state === "on" ? [] : [words.call[state](users.label(peer))];
+    });
+    return sentences.slice(0, maxNotices).join(" ");
   });
   let log = $state<HTMLElement>();
   let follower: LogFollower | undefined;
@@ -86,7 +90,7 @@
     </div>
     <p class="problem" role="status" data-testid="caption-problem">{captions.notice || peerNotice}</p>
   {/if}
-  {#if speaks && captions.offersDevice}<OwnCaptions {captions} peer={peer && users.label(peer)} />{/if}
+  {#if speaks && captions.offersDevice}<OwnCaptions {captions} peer={reader && users.label(reader)} />{/if}
 </section>
 
 <style>

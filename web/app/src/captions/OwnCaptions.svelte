@@ -6,7 +6,7 @@
   import { languageChoices } from "./languages";
   import { captionWords } from "./words";
 
-  /** Lets a speaker caption their own speech on their device. `peer` names the other side of a call. */
+  /** Lets a speaker caption their own speech on their device. `peer` names who wants them in a call. */
   let { captions, peer }: { captions: RoomCaptions; peer: string | undefined } = $props();
   const { language, preferences } = usePage();
   const t = $derived(language.t.captions);

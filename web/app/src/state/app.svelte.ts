@@ -52,7 +52,11 @@ export class App {
     if (home.open || home.opening) return true;
     if (navigation.place.kind !== "lobby" && navigation.place.kind !== "ended") return true;
     return (
-      page.preferences.reachable || rooms.joining || calls.busy || calls.outcome !== null || connection.pending > 0
+      page.preferences.reachable ||
+      rooms.joining ||
+      calls.busy ||
+      calls.outcomes.shown !== null ||
+      connection.pending > 0
     );
   });
 

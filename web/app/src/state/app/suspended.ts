@@ -101,7 +101,15 @@ export class SuspendedStore<T extends Suspended> {
   }
 }
 
-/** Expires quickly, so that a tab reopened later starts in the lobby. */
-export const suspendedSession = new SuspendedStore<SuspendedSession>("hubbub.stay", 30_000);
+/** Short, so that a tab reopened later starts in the lobby. */
+const roomLifetime = 30_000;
+
+export const suspendedSession = new SuspendedStore<SuspendedSession>("hubbub.stay", roomLifetime);
 /** Outlives any likely grace period. The server decides whether the call resumes. */
 export const suspendedCall = new SuspendedStore<SuspendedCall>("hubbub.call", 120_000);
+
+/** Returns and removes the call to resume. A group call would admit its user again at any time, so it expires like a room. */
+export function takeCall(storage = tabStorage(), now = Date.now()): SuspendedCall | undefined {
+  const call = suspendedCall.take(storage, now);
+  return call?.group && now - call.at >= roomLifetime ? undefined : call;
+}

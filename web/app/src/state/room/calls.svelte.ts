@@ -3,47 +3,15 @@ import type { Call, CallMedia, EncryptionMemory, User } from "@hubbub/client";
 import type { OwnCall, Seat, SeatRequest } from "@hubbub/client/internal/voice";
 import { Ringtone } from "../../audio/ringtone";
 import { CallNotification } from "./call-notification";
+import { CallOutcomes, groupOutcomeOf, reasonOf, type OutcomeKind } from "./call-outcomes.svelte";
 import type { Connection } from "../app/connection.svelte";
 import type { CurrentCall, GroupCallPlace, Navigation } from "./navigation.svelte";
 import type { Page } from "../app/page.svelte";
-import { suspendedCall } from "../app/suspended";
+import { suspendedCall, takeCall } from "../app/suspended";
 import type { VoiceRoom } from "../app/voice-client";
 import { kindOfUser } from "../../text/user-kind";
 import { seatDevices } from "./seat-devices";
 import type { Session } from "./session.svelte";
-
-/** How a call ended. */
-export type OutcomeKind =
-  | "declined"
-  | "busy"
-  | "inCall" // the user is, in another tab or on another device
-  | "dnd"
-  | "offline"
-  | "unanswered" // outgoing
-  | "missed"
-  | "elsewhere" // incoming
-  | "ended"
-  | "interrupted" // nobody hung up
-  | "left" // the user entered voice in another tab or on another device
-  | "groupEnded"
-  | "groupLeft"
-  | "groupRemoved"
-  | "groupLost"
-  | "groupFailed"
-  | "forbidden"
-  | "failed";
-
-export interface Outcome {
-  kind: OutcomeKind;
-  person: User;
-  media: CallMedia;
-  /** Call duration in milliseconds. */
-  duration?: number;
-  /** The room that the user left for the call. */
-  back: string;
-  /** With `left`: the room or call that the user has entered. */
-  to?: string;
-}
 
 /** The initial state of a call, restored after a reload or chosen when accepting. */
 interface JoinState {
@@ -65,9 +33,6 @@ const unknownCall: EncryptionMemory = { offered: true, encrypted: true, consente
 
 /** The other person's camera and screen. A group call adds more on demand. */
 const callVideoSlots = 2;
-/** How long an outcome is shown, in milliseconds; longer when there is a room to go back to. */
-const outcomeDurationMs = 9_000;
-const outcomeWithReturnDurationMs = 60_000;
 /** Milliseconds to wait for the other person's call after ours was refused as a duplicate of it. */
 const crossedCallTimeout = 2_000;
 
@@ -79,7 +44,7 @@ export class Calls {
   outgoing = $state.raw<{ person: User; media: CallMedia; call?: Call } | null>(null);
   /** The id of the incoming call that was accepted here, until its room is joined. */
   accepting = $state<string>();
-  outcome = $state.raw<Outcome | null>(null);
+  readonly outcomes = new CallOutcomes();
 
   readonly #page: Page;
   readonly #connection: Connection;
@@ -88,11 +53,6 @@ export class Calls {
   readonly #notification = new CallNotification();
   /** Calls that are shown without a sound, because of the user's quiet hours or since another tab rings. */
   readonly #silent = new Set<string>();
-  #dismissTimer: ReturnType<typeof setTimeout> | undefined;
-  /** Whether the pointer or the keyboard is on the outcome. */
-  #reading = false;
-  /** An outcome with a room to go back to, hidden while another call is under way. */
-  #shelved: Outcome | null = null;
   /** What the current call began with, for a reload before its room is joined. */
   #encryption = newCall;
   /** The call that was placed or answered here, until it is over or the user ends it. */
@@ -127,7 +87,7 @@ export class Calls {
     if (bot && !(await this.#confirmUnencrypted(person))) return;
     if (this.outgoing || this.current || this.accepting) return;
     this.outgoing = { person, media };
-    this.#shelveOutcome();
+    this.outcomes.shelve();
     const silenceSince = this.#navigation.session?.voice.watchSilence();
     const { client } = this.#connection;
     // Trigger the permission prompt now rather than when the callee answers.
@@ -171,7 +131,7 @@ export class Calls {
     if (!this.outgoing) return;
     this.#hangUp();
     this.#stopCalling();
-    this.#restoreOutcome();
+    this.outcomes.restore();
   }
 
   /** Accepts with or without the user's own camera. The other person's is shown in either case. */
@@ -180,7 +140,7 @@ export class Calls {
     if (!voice || this.accepting || this.#isInPair) return;
     this.accepting = call.id;
     this.cancel();
-    this.#shelveOutcome();
+    this.outcomes.shelve();
     this.#updateRingtone();
     if (withCamera) void this.#page.camera.ready();
     else this.#page.camera.close();
@@ -202,7 +162,7 @@ export class Calls {
     const silence = { muted: !talks, deafened: before?.deafened === true };
     this.cancel();
     this.#hangUp();
-    this.#shelveOutcome();
+    this.outcomes.shelve();
     if (!entry.camera) this.#page.camera.close(); // the room's
     const call = { id: group.room, media: entry.camera ? "video" : "audio" } as const;
     const request = this.#enter(call, person, { ...silence, ...entry, group });
@@ -227,26 +187,14 @@ export class Calls {
     this.#end(kind, current.person, current.media);
   }
 
-  dismiss(): void {
-    clearTimeout(this.#dismissTimer);
-    this.outcome = this.#shelved = null;
-    this.#reading = false;
-  }
-
-  /** Keeps the outcome while the pointer or the keyboard is on it (WCAG 2.2.1). */
-  readOutcome(reading: boolean): void {
-    this.#reading = reading;
-    this.#scheduleDismiss();
-  }
-
   /** Rings for an incoming call, and says why it has stopped unless the user has answered it here. */
   receive(call: Call): void {
     if (call.from.id === this.#connection.client?.user?.id) return;
     if (call.state === "ringing") return this.#onRinging(call);
     if (this.#own?.call?.id === call.id || !this.incoming.some(({ id }) => id === call.id)) return;
     this.#remove(call);
-    if (call.state === "accepted") this.#show("elsewhere", call.from, call.media);
-    else if (call.state !== "declined") this.#show("missed", call.from, call.media);
+    if (call.state === "accepted") this.outcomes.show("elsewhere", call.from, call.media);
+    else if (call.state !== "declined") this.outcomes.show("missed", call.from, call.media);
   }
 
   /** Saves the call on page unload so that the next page can resume it. */
@@ -279,7 +227,7 @@ export class Calls {
 
   /** Resumes the call after a reload. */
   async restore(): Promise<void> {
-    const suspended = suspendedCall.take();
+    const suspended = takeCall();
     if (!suspended) return;
     this.#navigation.go({ kind: "returning", room: "" });
     const begun = suspended.with;
@@ -290,7 +238,8 @@ export class Calls {
       if (suspended.group && begun) return await this.joinGroup(suspended.group, begun.person, suspended);
       const call = client.calls.find(({ id, state }) => id === suspended.call && state === "accepted");
       // The peer hung up, or the grace period expired.
-      if (!call) return void (begun && this.#show("ended", begun.person, begun.media, undefined, suspended.back));
+      if (!call)
+        return void (begun && this.outcomes.show("ended", begun.person, begun.media, undefined, suspended.back));
       const person = call.from.id === user.id ? call.to : call.from;
       const entry = { encryption: unknownCall, ...suspended, takeOver: call.elsewhere === true };
       client.voice.resumeCall(call, () => this.#enter(call, person, entry));
@@ -340,7 +289,7 @@ export class Calls {
     if (reason !== "replaced") return this.#end(hasFailed ? "failed" : "ended", person, media);
     this.#page.leavesDevicesOff = true;
     this.#end("left", person, media);
-    this.outcome &&= { ...this.outcome, back: "", to: why?.elsewhere ?? seat?.name ?? "" };
+    this.outcomes.shown &&= { ...this.outcomes.shown, back: "", to: why?.elsewhere ?? seat?.name ?? "" };
   }
 
   #onAnswerFailed(call: Call, error: unknown): void {
@@ -397,7 +346,7 @@ export class Calls {
   #enter(call: Pick<Call, "id" | "media">, person: User, entry: JoinState): SeatRequest<VoiceRoom> {
     const {
       since = Date.now(),
-      back = this.#navigation.room || (this.current?.back ?? this.#returnRoom),
+      back = this.#navigation.room || (this.current?.back ?? this.outcomes.returnRoom),
       muted = false,
       deafened = false,
       camera = false,
@@ -445,7 +394,7 @@ export class Calls {
     const { current } = this;
     const isOrderly = kind === "ended" || kind === "groupEnded" || kind === "groupLeft";
     const lasted = current && isOrderly ? Date.now() - current.since : undefined;
-    this.#show(kind, person, media, lasted, current?.back);
+    this.outcomes.show(kind, person, media, lasted, current?.back);
     if (current) this.#navigation.go({ kind: "lobby" });
     this.#stopCalling();
   }
@@ -456,55 +405,10 @@ export class Calls {
     this.#updateRingtone();
   }
 
-  #show(kind: OutcomeKind, person: User, media: CallMedia, lasted?: number, back = this.#returnRoom): void {
-    this.outcome = { kind, person, media, back, ...(lasted !== undefined && { duration: lasted }) };
-    this.#shelved = null;
-    this.#scheduleDismiss();
-  }
-
-  /** The room that was left for an earlier call. It is offered until the user dismisses it or joins a room. */
-  get #returnRoom(): string {
-    return (this.outcome ?? this.#shelved)?.back ?? "";
-  }
-
-  #shelveOutcome(): void {
-    const shelved = this.#returnRoom ? (this.outcome ?? this.#shelved) : null;
-    this.dismiss();
-    this.#shelved = shelved;
-  }
-
-  #restoreOutcome(): void {
-    this.outcome ??= this.#shelved;
-    this.#shelved = null;
-    this.#scheduleDismiss();
-  }
-
-  #scheduleDismiss(): void {
-    clearTimeout(this.#dismissTimer);
-    if (!this.outcome || this.#reading || this.outcome.kind === "left") return; // the user is elsewhere
-    this.#dismissTimer = setTimeout(
-      () => this.dismiss(),
-      this.outcome.back ? outcomeWithReturnDurationMs : outcomeDurationMs,
-    );
-  }
-
   #hangUp(): void {
     const [own, groupSeat] = [this.#own, this.#groupSeat];
     this.#own = this.#groupSeat = undefined;
     if (own) void this.#connection.finish(own.hangUp());
     if (groupSeat) void this.#connection.finish(groupSeat.leave());
   }
-}
-
-function groupOutcomeOf({ error, room, departure }: Seat<VoiceRoom>): OutcomeKind {
-  if (error && !room) return error.reason === "not_found" ? "groupEnded" : "groupFailed";
-  const reason = departure?.reason;
-  if (reason === "removed" || reason === "banned") return "groupRemoved";
-  return reason === "left" || reason === "replaced" ? "groupLeft" : "groupLost";
-}
-
-function reasonOf(error: unknown): OutcomeKind {
-  if (error instanceof HubbubError && error.data["doNotDisturb"]) return "dnd";
-  const reason = error instanceof HubbubError ? error.reason : "failed";
-  return reason === "busy" || reason === "offline" || reason === "forbidden" ? reason : "failed";
 }

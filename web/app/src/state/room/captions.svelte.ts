@@ -85,9 +85,14 @@ export class RoomCaptions {
     return this.status?.transcribing === false;
   }
 
-  /** The other side of a call, once they have joined. */
-  get peer(): Participant | undefined {
-    return this.#inCall ? this.#roster.people.find(({ id }) => id !== this.#roster.self.id) : undefined;
+  /** The others in a call. */
+  get peers(): readonly Participant[] {
+    return this.#inCall ? this.#roster.people.filter(({ id }) => id !== this.#roster.self.id) : [];
+  }
+
+  /** Who in a call has asked for captions. A page of an earlier release does not say so. */
+  get reader(): Participant | undefined {
+    return this.peers.find(readsCaptions) ?? this.peers[0];
   }
 
   /**
@@ -99,7 +104,7 @@ export class RoomCaptions {
     if (this.device === "on") return true;
     if (this.#declined) return false;
     if (!this.#inCall) return canCaptionOnDevice();
-    return this.peer !== undefined && (!this.enabled || readsCaptions(this.peer));
+    return this.reader !== undefined && (!this.enabled || readsCaptions(this.reader));
   }
 
   get deviceLanguage(): string {

@@ -367,7 +367,7 @@ export class Rooms {
     const background = this.#keepsView?.() ?? browsedOn;
     this.#navigation.go({ kind: "room", session, ...(background && { background }) });
     // Joining any room dismisses a call's offer to return.
-    this.#calls.dismiss();
+    this.#calls.outcomes.dismiss();
     if (!background) this.#pushAddress(name);
   }
 
