@@ -45,6 +45,7 @@ func newChecker(b *base, store *records.Store, users *directory.Directory, block
 			return timeouts.Of(store, who.User.ID, who.Network.String(), who.Since)
 		},
 		HasBlocked: blocks.HasBlocked,
+		Refusals:   blocks.Refusals,
 		Room:       func(name string, who caller.Viewer) access.Standing { return from.rooms.get().standing(name, who) },
 		Level: func(setting policy.Setting, name string) policy.Level {
 			if level := from.levels[setting]; level != nil {

@@ -67,14 +67,15 @@ func newAccounts(
 	keys := newPasskeys(b, core, signIn, signal)
 	provider := newSSO(b, core, signIn, users, rooms, chat, signal)
 	profile := profiles.New(profiles.Config{
-		DB:         b.cfg.Storage,
-		Accounts:   core.service,
-		Passwords:  signIn,
-		Grants:     users.grants,
-		Mount:      core.router.Mount,
-		Watchers:   core.watchers,
-		Identify:   index.Identify,
-		ImageQueue: chat.imageQueue,
+		DB:            b.cfg.Storage,
+		Accounts:      core.service,
+		Passwords:     signIn,
+		Grants:        users.grants,
+		Mount:         core.router.Mount,
+		Watchers:      core.watchers,
+		Identify:      index.Identify,
+		Acquaintances: chat.conversations.Store().Acquaintances,
+		ImageQueue:    chat.imageQueue,
 	})
 	data := personaldata.New(personaldata.Config{
 		DB:              b.cfg.Storage,
@@ -220,6 +221,9 @@ func newSignIn(b *base, core accountCore, users userArea, rooms roomArea, signal
 		Invited: func(ctx context.Context, who identity.User, names []string) error {
 			return rooms.editor.Invite(ctx, who, names, "")
 		},
+		KeepInvitations:    rooms.editor.KeepInvitations,
+		WouldAdd:           rooms.catalog.WouldAdd,
+		WasRemovedAfter:    rooms.catalog.WasRemovedAfter,
 		ExcludesModerators: rooms.catalog.ExcludesModerators,
 		IsReplaced:         rooms.catalog.IsReplaced,
 		Created:            core.report.Created,

@@ -3,6 +3,7 @@ package server
 import (
 	"hubbub/api/caller"
 	"hubbub/api/online"
+	"hubbub/room"
 	"hubbub/service/admin/moderation"
 	"hubbub/service/admin/roomaccess"
 	"hubbub/service/admin/timeouts"
@@ -13,24 +14,24 @@ import (
 
 func addModeration(b *base, users userArea, rooms roomArea, endpoint *signaling.Server) {
 	moderator := moderation.New(moderation.Config{
-		SeatOf:        func(s caller.Seat) moderation.Seat { return signaling.LiveSeat(s) },
-		Rooms:         rooms.live,
-		Catalog:       rooms.decisions,
-		Mutes:         rooms.decisions,
-		Quality:       rooms.editor,
-		SetSpeech:     rooms.editor.SetSpeech,
-		Tokens:        b.tokens,
-		Grants:        users.grants,
-		Codes:         users.codes,
-		CreatedAt:     rooms.catalog.CreatedAt,
-		InvitationKey: endpoint.Auth().InvitationKey,
-		AddressesOf:   users.directory.AddressesOf,
-		Ranks:         users.ranks,
+		SeatOf:           func(s caller.Seat) moderation.Seat { return signaling.LiveSeat(s) },
+		Rooms:            rooms.live,
+		Catalog:          rooms.decisions,
+		Mutes:            rooms.decisions,
+		Quality:          rooms.editor,
+		SetSpeech:        rooms.editor.SetSpeech,
+		Tokens:           b.tokens,
+		Grants:           users.grants,
+		Codes:            users.codes,
+		InvitationsSince: rooms.catalog.InvitationsSince,
+		InvitationKey:    endpoint.Auth().InvitationKey,
+		AddressesOf:      users.directory.AddressesOf,
+		Ranks:            users.ranks,
 	})
 	b.add(moderator.Module())
 }
 
-func addRoomAccess(b *base, users userArea, rooms roomArea, media mediaArea) {
+func addRoomAccess(b *base, users userArea, hooks webhooks, rooms roomArea, media mediaArea) {
 	if !b.hasDatabase() {
 		return
 	}
@@ -43,6 +44,8 @@ func addRoomAccess(b *base, users userArea, rooms roomArea, media mediaArea) {
 		Hub:          b.hub,
 		Account:      b.sources.accountOf,
 		StaffAndBots: accountdb.New(b.cfg.Storage).StaffAndBots,
+		Webhooks:     hooks.Hooks != nil && hooks.WantsMessages(),
+		RoleOf:       func(name, user string) room.Role { return rooms.live.FindUser(name, user).Role },
 		Roster:       rooms.live.Roster,
 		Listeners:    media.broadcasts.Listeners,
 	}).Module())

@@ -110,3 +110,6 @@ func (b *base) mediaSockets() signaling.MediaSockets {
 	}
 	return mediasocket.New(b.cfg.Nodes, b.cfg.SFU.WebSockets())
 }
+
+// moduleList returns the modules. It is complete once the server has clients.
+func (b *base) moduleList() module.List { return b.modules }

@@ -73,9 +73,9 @@ func newChat(b *base, users userArea, hooks webhooks, rooms roomArea, endpoint *
 	cfg := conversation.Config{
 		Storage: b.cfg.Storage,
 		Hub:     b.hub,
-		Rooms:   rooms.decisions,
+		Rooms:   rooms.catalog,
 		Groups:  users.groups,
-		Privacy: users.privacy,
+		Modules: b.moduleList,
 
 		AccountsNamed: accountsNamed(accountdb.New(b.cfg.Storage)),
 		Online:        func(ctx context.Context) ([]string, error) { return b.back.onlineUsers.get()(ctx) },
@@ -192,10 +192,11 @@ func addEmoji(b *base, chat chatArea) {
 	b.add(emoji.New(cfg).Module())
 }
 
-func addRoomChat(b *base, rooms roomArea, chat chatArea) {
+func addRoomChat(b *base, rooms roomArea, chat chatArea, voice voiceArea) {
 	cfg := roomchat.Config{
 		SeatOf:   func(s caller.Seat) roomchat.Seat { return signaling.LiveSeat(s) },
 		Announce: rooms.live.Announce,
+		HasGrown: voice.rings.HasGrown,
 		OnMessage: func(m roomchat.Message) {
 			b.back.messageSent.emit(
 				bots.Message{From: m.From, Text: m.Text, Room: m.Room, ID: m.ID, Network: m.Network},

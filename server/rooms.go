@@ -107,6 +107,7 @@ func addCatalog(b *base, users userArea, rooms *live.Rooms) roomArea {
 		WaitingBroadcast: func(name string) room.BroadcastStatus { return b.back.waiting.get()(name) },
 		GuestNetwork:     users.guestNetwork,
 		Sweep:            func() { b.back.retentionChanged.emit(struct{}{}) },
+		Modules:          b.moduleList,
 		Queues:           b.queues,
 		Tasks:            b.tasks,
 		Log:              b.log,

@@ -16,6 +16,7 @@ import (
 	"hubbub/cluster"
 	"hubbub/room/live"
 	"hubbub/service/integration/webhook"
+	"hubbub/service/voice/roomcatalog"
 	"hubbub/signaling"
 )
 
@@ -26,6 +27,7 @@ type Server struct {
 	nodes    *cluster.Nodes
 	endpoint *signaling.Server
 	rooms    *live.Rooms
+	catalog  *roomcatalog.Catalog
 	webhooks webhooks
 	accounts accountArea
 }
@@ -43,9 +45,9 @@ func New(cfg Config) *Server {
 	push := newPush(b, users, chat, voice)
 	media := newMedia(b, users, speech, rooms, endpoint, chat)
 	addModeration(b, users, rooms, endpoint)
-	addRoomChat(b, rooms, chat)
+	addRoomChat(b, rooms, chat, voice)
 	accounts := newAccounts(b, users, hooks, rooms, endpoint, chat, voice, push)
-	addRoomAccess(b, users, rooms, media)
+	addRoomAccess(b, users, hooks, rooms, media)
 	addLobby(b, users, rooms, endpoint, media, accounts)
 	if !cfg.offline {
 		addServerStatus(b, hooks, rooms, endpoint, chat, accounts)
@@ -72,6 +74,7 @@ func New(cfg Config) *Server {
 		nodes:    cfg.Nodes,
 		endpoint: endpoint,
 		rooms:    rooms.live,
+		catalog:  rooms.catalog,
 		webhooks: hooks,
 		accounts: accounts,
 	}
@@ -88,6 +91,9 @@ func (s *Server) Rooms() *live.Rooms { return s.rooms }
 
 // Participants counts the participants of all rooms who are connected to this node.
 func (s *Server) Participants() int { return s.rooms.Participants() }
+
+// NeedsInvitation reports whether a room admits only members, or only those whom its hosts have chosen.
+func (s *Server) NeedsInvitation(room string) bool { return s.catalog.NeedsInvitation(room) }
 
 // FirstOwner returns the setup link that creates the server's first owner, or "" if there is an owner or no database.
 func (s *Server) FirstOwner(ctx context.Context) (string, error) { return s.accounts.firstOwner(ctx) }

@@ -45,10 +45,7 @@ func (a *Auth) Invitation(ctx context.Context, token string, network netip.Prefi
 
 // redeem gives an account a role in the persistent room of an invitation, if that still works.
 func (a *Auth) redeem(ctx context.Context, who identity.Identity, t identity.Token) error {
-	created, persistent := a.catalog.CreatedAt(t.Grants.Room)
-	works := persistent && a.invitations.Opens(t.Grants, t.Grants.Room, created) &&
-		a.invitations.CheckInvitation(t.Grants, policy.Invite) == nil
-	if !works {
+	if works := a.invitations.CheckInvitation(t.Grants, policy.Invite) == nil; !works {
 		return nil
 	}
 	added, err := a.catalog.Redeem(ctx, who.User, t.Grants)
@@ -93,7 +90,7 @@ func (ss *Sessions) endUninvited() (found bool) {
 		if !valid[who.Grants] {
 			ss.terminate(s, closeRevoked, room.Removed)
 		} else if !s.listed.Load() { // its room may have become persistent
-			s.listed.Store(ss.auth.invitations.UseInvitation(who.Grants, who.Expires, who))
+			ss.listGuest(s, who)
 		}
 	}
 	return len(valid) > 0
@@ -102,7 +99,14 @@ func (ss *Sessions) endUninvited() (found bool) {
 // noteInvitation has a new session listed and checked from now on, if it is by invitation.
 func (ss *Sessions) noteInvitation(s *session) {
 	if who := s.identity(); who.IsInvited() {
-		s.listed.Store(ss.auth.invitations.UseInvitation(who.Grants, who.Expires, who))
+		ss.listGuest(s, who)
 		ss.RecheckInvitations()
+	}
+}
+
+// listGuest counts a guest as a user of their invitation, once its room admits them.
+func (ss *Sessions) listGuest(s *session, who identity.Identity) {
+	if ss.auth.catalog.Admit(who.Grants.Room, who, s.network) == nil {
+		s.listed.Store(ss.auth.invitations.UseInvitation(who.Grants, who.Expires, who))
 	}
 }

@@ -52,8 +52,6 @@ type CallJoin struct {
 type Invitations interface {
 	// CheckInvitation returns a protocol error if one is revoked, or those behind it may not do an action now.
 	CheckInvitation(claims identity.Grants, action policy.Action) error
-	// Opens reports whether one is for the room that was created at some time, and not an earlier one of that name.
-	Opens(claims identity.Grants, room string, created time.Time) bool
 	// UseInvitation notes who has opened one, unless its room is ephemeral.
 	UseInvitation(claims identity.Grants, expires time.Time, by identity.Identity) (listed bool)
 }
@@ -95,9 +93,10 @@ type Catalog interface {
 	Admit(name string, who identity.Identity, network netip.Prefix) error
 	// RoleFor returns the role that a user joins a persistent room with, or false for an ephemeral room.
 	RoleFor(name string, who identity.Identity) (room.Role, bool)
-	// CreatedAt returns when a persistent room was created, or false for an ephemeral room.
-	CreatedAt(name string) (time.Time, bool)
-	// Redeem stores a user's access to an invitation's room, unless they were removed from it since, or have it.
+	// IsPersistent reports whether a room is stored.
+	IsPersistent(name string) bool
+	// Redeem stores a user's access to an invitation's room, unless they were removed from it since, or have it,
+	// or the invitation is for an earlier room of that name.
 	Redeem(ctx context.Context, who identity.User, invitation identity.Grants) (added bool, _ error)
 }
 

@@ -24,7 +24,7 @@ func (c *request) checkEncryption(in joinParams) *wire.Error {
 	if err := caller.CheckOpaque("keyId", in.KeyID, caller.MaxKeyID); err != nil {
 		return err
 	}
-	if _, persistent := c.server.cfg.Catalog.CreatedAt(in.Room); persistent {
+	if c.server.cfg.Catalog.IsPersistent(in.Room) {
 		return wire.Conflict("persistent rooms are not end-to-end encrypted").WithEncryption(wire.NotEncrypted)
 	}
 	if in.Room == room.DefaultName {

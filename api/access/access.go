@@ -23,6 +23,8 @@ type Facts struct {
 	Timeout func(who caller.Viewer) Timeout
 	// HasBlocked reports whether a user has blocked another.
 	HasBlocked func(user, other string) bool
+	// Refusals reports whether a user refuses new direct messages, and being added to group chats.
+	Refusals func(user string) (direct, groups bool)
 	// Room returns what a user is in a room.
 	Room func(name string, who caller.Viewer) Standing
 	// Level returns a setting's value. room is "" for a setting of the server.
@@ -65,7 +67,9 @@ type Standing struct {
 	// Role is what the user joins as, by their token and the room's stored rules.
 	Role         policy.Role
 	Restrictions policy.Restriction
-	// Demoted means that an ephemeral room has made the user a listener, or taken the host role from them.
+	// KeptLinks means that a persistent room honors the links that its hosts created while it was ephemeral.
+	KeptLinks bool
+	// Demoted means that the room has given the user another role than the host's.
 	Demoted bool
 	// InvitesClosed means that a host of an ephemeral room has taken back the right of all participants to invite.
 	InvitesClosed bool
@@ -126,14 +130,13 @@ func (c *Checker) Check(who caller.Viewer, seat caller.Seat, action policy.Actio
 	if action == policy.Discover {
 		return nil
 	}
-	if contacts(action) && identity.IsGatewayID(on.Recipient) {
+	q := c.ask(who, action, on)
+	if q.rule.Contacts && identity.IsGatewayID(on.Recipient) {
 		return wire.Invalid("phone callers and streams cannot receive private messages, whispers or calls")
 	}
-	q := c.ask(who, action, on)
-	q.target.Distant = on.Recipient != "" && q.rule.Grant&policy.Whispering != 0 &&
-		(seat == nil || seat.RoomWith(on.Recipient) == "")
-	q.target.Unlisted = contacts(action) && on.Recipient != "" && on.Recipient != who.User.ID &&
-		!who.Grants.MayContact(on.Recipient)
+	if on.Recipient != "" {
+		q.target.Recipient = c.recipientOf(who, seat, q.rule, on)
+	}
 	if q.rule.Role == policy.Outsider {
 		return q.answer()
 	}
@@ -157,10 +160,17 @@ func (q *question) answerUnplaced(reason error) error {
 	return cmp.Or(q.answer(), reason)
 }
 
-// contacts reports whether an action starts something private with its recipient, who needs a client for it.
-func contacts(action policy.Action) bool {
-	return action == policy.OpenDirect || action == policy.Whisper || action == policy.VoiceWhisper ||
-		action == policy.Call
+// recipientOf gathers the facts about a user whom an action reaches.
+func (c *Checker) recipientOf(who caller.Viewer, seat caller.Seat, rule policy.Rule, on caller.Target) policy.Recipient {
+	to := policy.Recipient{Approach: on.Approach}
+	if rule.Grant&policy.Whispering != 0 || on.Approach == policy.OwnGroupChat { // it takes the room's lock
+		to.Distant = seat == nil || seat.RoomWith(on.Recipient) == ""
+	}
+	if on.Recipient != who.User.ID {
+		to.Unlisted = !who.Grants.MayContact(on.Recipient)
+		to.RefusesDirect, to.RefusesGroups = c.facts.Refusals(on.Recipient)
+	}
+	return to
 }
 
 // ask gathers the facts that need no room.

@@ -44,7 +44,7 @@ func (c *Checker) CheckIssuer(issuer policy.Issuer, action policy.Action, on cal
 	q.actor.Restrictions |= restrictions
 	if q.rule.Role != policy.Outsider {
 		c.place(&q, who, nil, on.Room)
-		if !q.standing.Persistent {
+		if !q.standing.Persistent || q.standing.KeptLinks && issuer.Host {
 			q.recall(issuer)
 		}
 		q.actor.Present = true

@@ -21,7 +21,7 @@ func (q *question) answer() error {
 	refusal := wire.Forbidden("%s", q.reason(verdict))
 	refusal.Data.Banned = verdict == policy.BannedFromServer || verdict == policy.BannedFromRoom
 	refusal.Data.ServerMuted = verdict == policy.Muted || verdict == policy.InTextRoom
-	refusal.Data.Blocked = verdict == policy.BlockedByEither
+	refusal.Data.Blocked = verdict == policy.BlockedByEither || verdict == policy.Refused // clients know how to report a block
 	refusal.Data.Newcomer = verdict == policy.NewcomerPaused
 	if verdict == policy.InTimeout {
 		refusal.Data.TimeoutUntil = q.timeout.Until
@@ -85,6 +85,11 @@ func (q *question) reason(verdict policy.Verdict) string {
 			return "you have blocked this user: unblock them first"
 		}
 		return "this user does not accept messages or calls from you"
+	case policy.Refused:
+		if q.target.Recipient.Approach == policy.Adding {
+			return "this user does not accept group chats or private rooms from you"
+		}
+		return "this user does not accept direct messages from you"
 	case policy.NewcomerPaused:
 		return "moderators have paused newcomers: guests and new accounts may not " + q.rule.Verb + " for now"
 	case policy.Undeclared, policy.Allowed:

@@ -28,8 +28,10 @@ type Guard interface {
 type Target struct {
 	// Room defaults to the caller's current room. Actions without a room ignore it.
 	Room string
-	// Recipient is a user whom the action reaches, and who may have blocked the caller.
+	// Recipient is a user whom the action reaches, and Approach says how. Set them wherever text or a membership reaches
+	// one user, so that blocks, privacy settings and the token's limits apply.
 	Recipient string
+	Approach  policy.Approach
 	// Rank is that of a user whom the action restricts, and DecidedBy that behind a decision which it lifts.
 	Rank, DecidedBy policy.Rank
 	// Staff is [policy.Target.Staff].

@@ -3,19 +3,17 @@ package grants
 import (
 	"cmp"
 	"context"
-	"errors"
 	"net/netip"
 	"slices"
 	"time"
 
 	"hubbub/api/identity"
 	"hubbub/api/mirror"
-	"hubbub/api/wire"
 	"hubbub/internal/policy"
 	"hubbub/internal/storage"
 )
 
-// Limits on the invitations that have not expired.
+// Limits on the listed invitations that have not expired.
 const (
 	maxPerUser = 250  // in one room, without revoked ones
 	maxPerRoom = 1000 // with those that were revoked singly
@@ -23,14 +21,12 @@ const (
 	maxRows = 200_000
 )
 
-// Add stores a new invitation to a persistent room, or returns a protocol error at a limit. Hosts have twice the share
-// of the room that others have. A backend is never refused: its further invitations are not listed. During an outage,
+// Add stores a new invitation to a persistent room. Beyond a limit, the invitation works without being listed, and the
+// room is marked as having such invitations. Hosts have twice the share of the room that others have. During an outage,
 // the invitation is stored later.
-func (t *Table) Add(
-	ctx context.Context, g Grant, network netip.Prefix, by policy.Rank, backend bool,
-) (stored bool, _ error) {
+func (t *Table) Add(ctx context.Context, g Grant, network netip.Prefix, by policy.Rank) (stored bool) {
 	if _, persistent := t.cfg.Rooms().Title(g.Room); !persistent {
-		return false, nil
+		return false
 	}
 	ctx, cancel := context.WithTimeout(ctx, mirror.WriteTimeout)
 	defer cancel()
@@ -38,29 +34,24 @@ func (t *Table) Add(
 	if by < policy.RoomHost {
 		limit /= 2
 	}
-	err := t.cfg.DB.Write(ctx, func(q storage.Querier) error {
+	stored, err := storage.WriteValue(ctx, t.cfg.DB, func(q storage.Querier) (bool, error) {
 		if _, err := nextChange(ctx, q); err != nil { // serializes the counts
-			return err
+			return false, err
 		}
 		n, err := count(ctx, q, g, network.String())
-		switch {
-		case err != nil:
-			return err
-		case n.ofUser >= maxPerUser && !backend:
-			return wire.Conflict("you have %d invitations to this room: reuse one, or have some revoked", maxPerUser)
-		case n.ofRoom >= limit:
-			return wire.Conflict("this room has %d invitations: reuse one, or have a host revoke all", n.ofRoom)
-		case n.ofNetwork >= maxRows-n.total:
-			return wire.Unavailable("the quota of invitations for this address is exhausted")
+		if err != nil {
+			return false, err
 		}
-		return insert(ctx, q, g, network.String())
+		isUserFull := n.ofUser >= maxPerUser && g.Issuer.Kind != policy.APIKey && !g.Issuer.Admin
+		if isUserFull || n.ofRoom >= limit || n.ofNetwork >= maxRows-n.total {
+			return false, MarkUnlisted(ctx, q, g.Room)
+		}
+		return true, insert(ctx, q, g, network.String())
 	})
-	if _, refused := errors.AsType[*wire.Error](err); refused && !backend {
-		return false, err
-	} else if err != nil && !refused {
+	if err != nil {
 		t.uses.Add(use{grant: g})
 	}
-	return err == nil, nil
+	return stored && err == nil
 }
 
 // Revoke ends some of a room's grants on all reachable nodes, and returns them. It ignores unknown IDs. Only a sign-up
@@ -139,22 +130,26 @@ func (t *Table) RevokeInvitations(ctx context.Context, room string, except []Gra
 }
 
 // Narrow ends what has let outsiders read or hear a room that is about to admit fewer users, except the grants with
-// some IDs. Stream keys only send, and a PIN replaces itself. members means that accounts are still admitted.
-func (t *Table) Narrow(ctx context.Context, room string, members bool, keep []string) error {
+// some IDs, and returns what has ended. Stream keys only send, and a PIN replaces itself. members means that accounts
+// are still admitted.
+func (t *Table) Narrow(ctx context.Context, room string, members bool, keep []string) ([]Object, error) {
 	all, err := t.In(ctx, room)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	var kept, ending []Grant
+	var kept, ending, lapsing []Grant
 	for _, g := range all {
 		switch stays := slices.Contains(keep, g.ID); {
 		case stays && g.Kind == Invitation:
 			kept = append(kept, g)
 		case !stays && (g.Kind == ListenLink || g.Kind == SignUpLink && !members):
 			ending = append(ending, g)
+		case g.Kind == Invitation, g.Kind == PIN:
+			lapsing = append(lapsing, g)
 		}
 	}
-	return cmp.Or(t.RevokeInvitations(ctx, room, kept), t.revoke(ctx, ending))
+	ended := t.Describe(slices.Concat(ending, lapsing))
+	return ended, cmp.Or(t.RevokeInvitations(ctx, room, kept), t.revoke(ctx, ending))
 }
 
 // Adopt gives grants the rights of another issuer, so that they outlast what happens to their creator. The caller must

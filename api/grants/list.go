@@ -48,6 +48,19 @@ func (t *Table) IssuedBy(ctx context.Context, user string) ([]Grant, error) {
 	}), err
 }
 
+// InvitationsUsedBy returns the working invitations that a user has come by.
+func (t *Table) InvitationsUsedBy(ctx context.Context, user string) ([]Grant, error) {
+	all, err := t.list(ctx, nil, `room IN (SELECT u.room FROM grant_users u JOIN people p ON p.key = u.person WHERE p.id = $1)`, user)
+	if err != nil {
+		return nil, err
+	}
+	uses, err := t.UsesBy(ctx, []string{user})
+	return slices.DeleteFunc(all, func(g Grant) bool {
+		isUsed := slices.ContainsFunc(uses, func(u User) bool { return u.Grant == g.ID && u.Room == g.Room })
+		return g.Kind != Invitation || !isUsed || !t.Works(g)
+	}), err
+}
+
 // list merges the sources' grants with the rows that match a condition.
 func (t *Table) list(ctx context.Context, rooms []string, condition string, args ...any) (all []Grant, err error) {
 	if t.cfg.DB == nil {

@@ -54,16 +54,25 @@ func readRows(ctx context.Context, from storage.Reader, condition string, args .
 	return rows, nil
 }
 
-// HasUnlisted reports whether a room may have working invitations from an earlier release or its time as an ephemeral
-// room, neither of which stored them.
+// HasUnlisted reports whether a room may have working invitations that are not stored: from an earlier release, from
+// its time as an ephemeral room, or beyond a limit.
 func (t *Table) HasUnlisted(ctx context.Context, room string) (has bool, err error) {
 	return storage.One[bool](ctx, t.cfg.DB,
-		`SELECT EXISTS (SELECT 1 FROM grants WHERE room = $1 AND id = $2 AND revoked_at = 0)`, room, allInvitations)
+		`SELECT EXISTS (SELECT 1 FROM grants WHERE room = $1 AND id = $2 AND (revoked_at = 0 OR uses > 0))`,
+		room, allInvitations)
 }
 
-// MarkUnlisted makes [Table.HasUnlisted] true for a new room, until all its invitations are revoked.
+// MarkUnlisted makes [Table.HasUnlisted] true for a room, until all its invitations are revoked. The row of that
+// revocation has no other use for its column `uses`.
 func MarkUnlisted(ctx context.Context, q storage.Querier, room string) error {
-	return insert(ctx, q, Grant{Kind: Invitation, ID: allInvitations, Room: room}, "")
+	if err := insert(ctx, q, Grant{Kind: Invitation, ID: allInvitations, Room: room}, ""); err != nil {
+		return err
+	}
+	if _, err := q.ExecContext(ctx,
+		`UPDATE grants SET uses = 1 WHERE room = $1 AND id = $2 AND revoked_at <> 0`, room, allInvitations); err != nil {
+		return fmt.Errorf("mark unlisted invitations: %w", err)
+	}
+	return nil
 }
 
 // counts are the rows that count against a new one.
@@ -141,7 +150,8 @@ func (r revocation) Save(ctx context.Context, q storage.Querier) error {
 	}
 	if _, err := q.ExecContext(ctx, `INSERT INTO grants (room, id, kind, created_at, revoked_at, changed)
 		VALUES ($1, $2, $3, $4, $4, $5) ON CONFLICT (room, id) DO UPDATE
-		SET revoked_at = excluded.revoked_at, changed = excluded.changed WHERE grants.revoked_at < excluded.revoked_at`,
+		SET revoked_at = excluded.revoked_at, changed = excluded.changed, uses = 0
+		WHERE grants.revoked_at < excluded.revoked_at`,
 		r.Room, r.ID, Invitation, r.At, number); err != nil {
 		return fmt.Errorf("revoke invitation: %w", err)
 	}

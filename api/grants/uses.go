@@ -168,3 +168,14 @@ func (t *Table) UserData() userdata.Provider {
 		},
 	}
 }
+
+// AreTruncated reports whether a result of [Table.UsersIn] may lack earlier users of a room's invitations.
+func AreTruncated(users []User, room string) bool {
+	n := 0
+	for _, u := range users {
+		if u.Room == room {
+			n++
+		}
+	}
+	return n >= maxUsers
+}

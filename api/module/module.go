@@ -29,6 +29,7 @@ type Module struct {
 	AllowsAnyOrigin func(*http.Request) bool
 
 	Hooks Hooks
+	Rooms RoomHooks
 	Drain Drain
 
 	// UserData exports and erases what the feature stores about a user. It is used only on a server with a database.

@@ -168,6 +168,7 @@ PostsParams:
   types: {before: '*int', after: '*int', changed: '*int'}
 PurgeResult:
 Reaction:
+ReadersChange:
 ReadEvent:
 ReconnectEvent: {from: ReconnectNotice, types: {after: float64}}
 RecordedSpeaker:

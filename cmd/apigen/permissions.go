@@ -206,7 +206,7 @@ func writeRestrictions(b *codeWriter, inRoom []policy.Rule) {
 	list("**Server mute.** In that room, the user may not:", inRoom, takes(policy.ServerMute))
 	list("**Text-only room.** Nobody may:", inRoom, takes(policy.TextOnly))
 	list("**Paused newcomers.** Guests and new accounts may not:", policy.Rules(),
-		func(rule policy.Rule) bool { return rule.Action.IsPosting() })
+		policy.Rule.IsPaused)
 }
 
 // declaring returns the methods and routes that declare an action.

@@ -59,7 +59,7 @@ func (i *inviteCommand) Run(stdout results, stderr diagnostics) error {
 			return err
 		}
 	}
-	link, err := invitation(key, address, name, time.Duration(i.TTL))
+	link, err := invitation(key, address, guestOf(name), time.Duration(i.TTL))
 	if err != nil {
 		return err
 	}
@@ -150,14 +150,16 @@ func readKey(srv *locate.Server) (key identity.APIKey, err error) {
 }
 
 // invitation returns a room link that carries an access token.
-func invitation(key identity.APIKey, address, name string, ttl time.Duration) (string, error) {
-	token := identity.Token{
-		Expires: time.Now().Add(ttl),
-		Grants:  identity.Grants{Room: name, Role: room.Speaker, Whisper: identity.WhisperRoom},
-	}
+func invitation(key identity.APIKey, address string, claims identity.Grants, ttl time.Duration) (string, error) {
+	token := identity.Token{Expires: time.Now().Add(ttl), Grants: claims}
 	signed, err := token.Sign(key)
 	if err != nil {
 		return "", err
 	}
-	return strings.TrimSuffix(address, "/") + "/r/" + url.PathEscape(name) + "#token=" + signed, nil
+	return strings.TrimSuffix(address, "/") + "/r/" + url.PathEscape(claims.Room) + "#token=" + signed, nil
+}
+
+// guestOf returns the claims of an invitation to a room.
+func guestOf(name string) identity.Grants {
+	return identity.Grants{Room: name, Role: room.Speaker, Whisper: identity.WhisperRoom}
 }

@@ -203,8 +203,9 @@ func (p *publicListener) exposeTLS(server *http.Server) {
 	}
 }
 
-// announce waits for the certificate, then prints the server's URL and, if required to join, an invitation.
-func (p *publicListener) announce(ctx context.Context, stdout io.Writer, listening net.Addr) error {
+// announce waits for the certificate, then prints the server's URL and, if required to join, an invitation to the
+// first room. It prints none if that room is restricted, because its hosts would not know of it.
+func (p *publicListener) announce(ctx context.Context, stdout io.Writer, listening net.Addr, restricted bool) error {
 	address := publicURL(p.cfg, listening)
 	if p.acme != nil {
 		select {
@@ -225,7 +226,7 @@ func (p *publicListener) announce(ctx context.Context, stdout io.Writer, listeni
 		return err
 	}
 	link, inviteErr := p.firstInvitation(ctx, address)
-	if inviteErr == nil {
+	if inviteErr == nil && !restricted {
 		_, inviteErr = fmt.Fprintf(stdout, "Invite people:   %s\n", link)
 	}
 	return errors.Join(err, inviteErr)
@@ -240,7 +241,9 @@ func (p *publicListener) firstInvitation(ctx context.Context, address string) (s
 	if err := data.Save(ctx, addressFile, []byte(address+"\n")); err != nil {
 		return "", err
 	}
-	return invitation(p.cfg.APIKey[0], address, firstRoom, firstTTL)
+	claims := guestOf(firstRoom)
+	claims.NotPrivate = true
+	return invitation(p.cfg.APIKey[0], address, claims, firstTTL)
 }
 
 // awaitCertificate blocks until a certificate is available. It returns false if ctx is done first.

@@ -22,6 +22,9 @@ type Rule struct {
 	// Keys lets API keys pass Rank, although they rank as moderators.
 	Keys bool
 
+	// Contacts means that the action starts something private with its recipient, who needs a client for it.
+	Contacts bool
+
 	// Role is the lowest role in the target's room, or Outsider if the action has no room. Server moderators have
 	// every role.
 	Role Role
@@ -53,10 +56,8 @@ type Target struct {
 	// Staff means that the action changes or exports the account of a moderator or owner. Only owners, who appoint them,
 	// may do that, and no backend.
 	Staff bool
-	// Distant means that the recipient of a whisper is not in the actor's room.
-	Distant bool
-	// Unlisted means that the actor's token limits whom they contact, and leaves out the recipient.
-	Unlisted bool
+	// Recipient is a user whom the action reaches.
+	Recipient Recipient
 }
 
 // Verdict is Allowed, or the first reason for a denial.
@@ -84,6 +85,7 @@ const (
 	BlockedByEither
 	NewcomerPaused
 	NotAContact
+	Refused
 )
 
 // moderatorsWork is what a ban from a room leaves to server moderators who may lift it. None of it lets them hear the room or be heard.
@@ -129,12 +131,9 @@ func decide(actor Actor, rule *Rule, target Target) Verdict {
 		return RankTooLow
 	case actor.Grants&rule.Grant != rule.Grant:
 		return NotGranted
-	case rule.Grant&Whispering != 0 && target.Distant && actor.Grants&WhisperingAnywhere == 0:
-		return OutOfReach
-	case target.Unlisted:
-		return NotAContact
-	case restrictions&Block != 0:
-		return BlockedByEither
+	}
+	if verdict := decideReach(actor, rule, target.Recipient, restrictions&Block != 0); verdict != Allowed {
+		return verdict
 	}
 	if verdict := rule.decideInRoom(actor, restrictions); verdict != Allowed {
 		return verdict
@@ -146,7 +145,7 @@ func decide(actor Actor, rule *Rule, target Target) Verdict {
 		return TargetOutranks
 	case target.DecidedBy > reach:
 		return DecisionOutranks
-	case actor.Paused && rule.Action.IsPosting():
+	case actor.Paused && rule.IsPaused():
 		return NewcomerPaused
 	}
 	return Allowed

@@ -39,7 +39,7 @@ func drawQuestion(t *rapid.T) (Actor, Action, Target) {
 	rank := rapid.IntRange(0, 4)
 	return actor, rapid.SampledFrom(Rules()).Draw(t, "rule").Action, Target{
 		Level: Level(rank.Draw(t, "level")), Rank: Rank(rank.Draw(t, "target")), DecidedBy: Rank(rank.Draw(t, "by")),
-		Distant: rapid.Bool().Draw(t, "distant"),
+		Recipient: Recipient{Distant: rapid.Bool().Draw(t, "distant")},
 	}
 }
 
@@ -70,7 +70,7 @@ func TestRanksDoNotStopABackend(t *testing.T) {
 		actor, action, target := drawQuestion(t)
 		actor.Kind, actor.Rank = rapid.SampledFrom([]Kind{APIKey, TokenUser}).Draw(t, "backend"), Moderator
 		if rule, _ := RuleOf(action); rule.Immune == 0 {
-			require.Equal(t, Decide(actor, action, Target{Level: target.Level, Distant: target.Distant}),
+			require.Equal(t, Decide(actor, action, Target{Level: target.Level, Recipient: target.Recipient}),
 				Decide(actor, action, target))
 		}
 	})

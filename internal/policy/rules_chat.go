@@ -30,8 +30,11 @@ var chatRules = []Rule{
 	{Action: Read, Verb: "read, search, translate and download", Kinds: Users, Despite: Timeout},
 	{Action: RemoveOwn, Verb: "delete their own messages and files", Kinds: Users, Despite: Timeout | Block},
 	{Action: Write, Verb: "write, edit, react and upload", Kinds: Users},
-	{Action: Whisper, Verb: "send whispers and direct messages", Kinds: Users, Grant: Whispering},
-	{Action: OpenDirect, Verb: "open a direct conversation", Kinds: Users, Grant: Whispering, Despite: Timeout | Block},
+	{Action: Whisper, Verb: "send whispers and direct messages", Kinds: Users, Grant: Whispering, Contacts: true},
+	{
+		Action: OpenDirect, Verb: "open a direct conversation", Kinds: Users, Grant: Whispering, Contacts: true,
+		Despite: Timeout | Block,
+	},
 	{Action: CreateGroupChat, Verb: "create group chats", Kinds: Members},
 	{
 		Action: Chat, Verb: "chat in this room", Kinds: Users, Role: Listener, Present: true,

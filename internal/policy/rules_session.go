@@ -22,6 +22,6 @@ var sessionRules = []Rule{
 	{Action: Rename, Verb: "change a participant's own name", Kinds: Users, Grant: Renaming},
 	{Action: ListRooms, Verb: "list rooms", Kinds: Users, Grant: ListingRooms, Despite: Timeout},
 	{Action: ListUsers, Verb: "list users", Kinds: Users, Grant: ListingUsers, Despite: Timeout},
-	{Action: Call, Verb: "place calls", Kinds: Users, Grant: Calling},
+	{Action: Call, Verb: "place calls", Kinds: Users, Grant: Calling, Contacts: true},
 	{Action: ManageCalls, Verb: "start and end calls between users", Kinds: APIKey},
 }

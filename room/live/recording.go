@@ -47,9 +47,9 @@ func (r *liveRoom) syncRecording() {
 	var now room.Recording
 	if r.isActive() {
 		now = r.replica.Room().Recording()
-		if r.replica.Room().Len() > 0 {
+		if r.replica.Room().Len() > 0 && now.ID == r.recorded.ID {
 			r.recorded.emptyAt = time.Time{}
-		} else if r.recorded.emptyAt.IsZero() {
+		} else if r.replica.Room().Len() == 0 && r.recorded.emptyAt.IsZero() {
 			r.recorded.emptyAt = time.Now()
 		}
 	}
@@ -66,6 +66,9 @@ func (r *liveRoom) syncRecording() {
 	if r.recorded.ID != "" {
 		r.recorded.tap.Close()
 		reason := Stopped
+		if !r.recorded.emptyAt.IsZero() {
+			reason = Emptied // its last participant has not returned
+		}
 		if !r.isActive() {
 			reason = Elsewhere
 			if r.core().Owns() {

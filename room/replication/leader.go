@@ -35,9 +35,10 @@ type leader struct {
 	since       time.Time
 	latest      *replica.Replica // nil during a takeover, until it has a state
 	uncommitted []replica.Entry
-	commitAt    time.Time // of the oldest uncommitted entry
-	expireAt    time.Time // end of the next grace period, or zero
-	emptyAt     time.Time // when the last participant left, or zero
+	commitAt    time.Time            // of the oldest uncommitted entry
+	expireAt    time.Time            // end of the next grace period, or zero
+	emptyAt     time.Time            // when the last participant left, or zero
+	leavers     map[string]time.Time // when users have left a recorded room, within recordingGrace
 	followers   []*follower
 	absent      []absence
 	standby     standbySearch
@@ -216,6 +217,12 @@ func (l *leader) sequence(command replica.Command) error {
 	if err := l.cfg.Check(l.latest, &command); err != nil {
 		return err
 	}
+	if l.endsRecording(command) {
+		ended := l.latest.Room().Recording()
+		if err := l.sequence(replica.Command{Kind: replica.StopRecording, Recording: &ended}); err != nil {
+			return err
+		}
+	}
 	waits := len(l.uncommitted) > 0 || slices.ContainsFunc(l.followers, func(f *follower) bool { return f.welcomed }) ||
 		command.Kind.IsDurable() && l.expectsFollower()
 	if !waits {
@@ -233,6 +240,7 @@ func (l *leader) sequence(command replica.Command) error {
 	) {
 		l.planExpiry()
 	}
+	l.noteRecordedLeavers(outcome.Events)
 	if waits {
 		l.replicate(outcome.Entry)
 	} else {

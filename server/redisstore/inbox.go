@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/fnv"
+	"strconv"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -73,6 +74,7 @@ func (in *Inbox) Store(ctx context.Context, w whisper.Whisper) (whisper.Deposit,
 	c := &redisconn.Command{Script: inboxStore, Keys: in.keys(w.To), Args: []any{
 		in.now().UnixMilli(), name, encoded, network, w.From, size,
 		in.limits.Age.Milliseconds(), in.limits.PerUser, in.limits.Bytes / in.partitions, in.partitions,
+		strconv.FormatBool(w.Refusable),
 	}}
 	if err := in.redis.Run(ctx, c); err != nil {
 		if redisconn.IsFull(err) {

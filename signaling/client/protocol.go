@@ -776,6 +776,10 @@ type LastingRoom struct {
 	Vocabulary string `json:"vocabulary"`
 	// With `enter: invited`, server moderators need a role of their own, like members. Owners and API keys do not.
 	ExcludeModerators bool `json:"excludeModerators"`
+	// Participants whom `enter` does not admit are removed. Otherwise those who were present before it changed stay.
+	RemoveUnadmitted bool `json:"removeUnadmitted"`
+	// A change of who can read the room adds a system message to its chat.
+	AnnounceReaders bool `json:"announceReaders"`
 }
 
 // LatestPost is the protocol's LatestPost. A summary of a conversation's newest message.
@@ -790,6 +794,8 @@ type LatestPost struct {
 	Call  *CallEnd `json:"call"`
 	// As in the message.
 	MentionNames []MentionName `json:"mentionNames"`
+	// As in the message.
+	Readers *ReadersChange `json:"readers"`
 }
 
 // LayersEvent is the params of the notification layers.
@@ -1221,6 +1227,8 @@ type Post struct {
 	Removed *User `json:"removed"`
 	// The mentions as they are written in `text`, if it was sent with `parseMentions`.
 	MentionNames []MentionName `json:"mentionNames"`
+	// Set in a system message: `from` has changed who can read the conversation. `text` says so in English.
+	Readers *ReadersChange `json:"readers"`
 }
 
 // PostEvent is the result of delete or react or remove_reactions or remove_preview or pin, and the params of the
@@ -1310,6 +1318,22 @@ type ReadEvent struct {
 	Mentions int `json:"mentions"`
 	// Set after `mark_unread`: the read position has moved back.
 	MarkedUnread bool `json:"markedUnread"`
+}
+
+// ReadersChange is the protocol's ReadersChange. What a system message says about who can read its conversation.
+type ReadersChange struct {
+	// What the message's author has done. `joined` is by an invitation, and `promoted` has made the room persistent.
+	// Clients show `text` for a value that they do not know. Values: "added", "removed", "joined", "left",
+	// "group_added", "group_removed", "enter", "moderators_excluded", "moderators_admitted", "promoted".
+	Change string `json:"change"`
+	// For `added` and `removed`.
+	User *User `json:"user"`
+	// The name of the user group, for `group_added` and `group_removed`.
+	Group string `json:"group"`
+	// The room's setting, for `enter` and `promoted`. Values: "link", "members", "invited".
+	Enter string `json:"enter"`
+	// The room's setting, for `promoted`. Absent for 0.
+	Keep int `json:"keep"`
 }
 
 // ReconnectEvent is the params of the notification reconnect.
@@ -1597,6 +1621,10 @@ type RoomSettings struct {
 	Vocabulary *string `json:"vocabulary,omitempty"`
 	// With `enter: invited`, server moderators need a role of their own, like members. Owners and API keys do not.
 	ExcludeModerators *bool `json:"excludeModerators,omitempty"`
+	// Participants whom `enter` does not admit are removed. Otherwise those who were present before it changed stay.
+	RemoveUnadmitted *bool `json:"removeUnadmitted,omitempty"`
+	// A change of who can read the room adds a system message to its chat.
+	AnnounceReaders *bool `json:"announceReaders,omitempty"`
 }
 
 // RoomSettingsEvent is the params of the notification room_settings. The room settings that clients enforce. Only they

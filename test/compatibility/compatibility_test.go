@@ -44,6 +44,7 @@ func TestWhatReleasesAllowedIsAllowed(t *testing.T) {
 		}
 		for name, probe := range map[string]func(*testing.T, binary, *observer){
 			"tokens": probeTokens, "settings": probeSettings, "defaults": probeDefaults, "commands": probeCommands,
+			"stories": probeStories,
 		} {
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()

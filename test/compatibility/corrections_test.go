@@ -58,15 +58,11 @@ func corrections() []correction {
 				"lift an owner's demotion":         staff,
 				"lift an owner's server mute":      staff,
 
-				`delete {"conversation":"CONVERSATION","seq":1}`:         staff + " timed-out-host",
-				`remove_preview {"conversation":"CONVERSATION","seq":1}`: staff + " timed-out-host",
-
 				"lift an owner's timeout":                       "moderator",
 				"lift an owner's ban from the server":           "moderator",
 				"enable an account that an owner has disabled":  "moderator",
 				"ban an admin token's user":                     "moderator",
 				"give a new token to a bot that moderates":      "moderator",
-				`remove_link {"link":"LINK"}`:                   "moderator",
 				`change_bot {"user":"SPARE_BOT","token":"new"}`: "moderator",
 				`remove_bot {"user":"SPARE_BOT"}`:               "moderator",
 			},
@@ -87,6 +83,22 @@ func corrections() []correction {
 			`room_people {"room":"vault"}`:                                "timed-out-host",
 			`delete {"conversation":"CONVERSATION","seq":REMARK}`:         "timed-out-host",
 			`remove_preview {"conversation":"CONVERSATION","seq":REMARK}`: "timed-out-host",
+			`delete {"conversation":"CONVERSATION","seq":1}`:              "timed-out-host",
+			`remove_preview {"conversation":"CONVERSATION","seq":1}`:      "timed-out-host",
 		}},
+		wrongStory("v0.2.0", "Lost data", "a purge deletes in a room that excludes the moderator"),
+		wrongStory("v0.2.0", "Lost data", "a promoted room loses its listen link"),
+		wrongStory("v0.2.0", "Lost data", "a guest who signs up loses the room of their invitation"),
+		wrongStory("v0.2.0", "Lost data", "a call to a busy user leaves no trace"),
+		wrongStory("v0.2.0", "False report", "a whisper is stored by dropping an earlier one of its sender"),
+		wrongStory("v0.2.0", "Bypass", "a paused newcomer changes a room's title"),
+		wrongStory("v0.2.0", "Bypass", "a private room takes a user who refuses group chats"),
+		wrongStory("v0.2.0", "Bypass", "a mention reaches a user outside the token's contacts"),
+		wrongStory("v0.2.0", "Bypass", "a token that whispers within its room writes to a user who has left"),
+		wrongStory("v0.2.0", "Leak", "a token for one room looks up any user"),
 	}
+}
+
+func wrongStory(last, kind, name string) correction {
+	return correction{last, kind + ": " + name, map[string]string{name: holds}}
 }

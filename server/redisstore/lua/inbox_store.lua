@@ -10,6 +10,7 @@
 -- ARGV[8]  maximum number of pending whispers per user
 -- ARGV[9]  maximum size of the partition, in bytes
 -- ARGV[10] number of partitions
+-- ARGV[11] 'true' to reject the whisper rather than evict one of the same account from a full inbox
 local name, size, max_pending = ARGV[2], tonumber(ARGV[6]), tonumber(ARGV[8])
 
 for _, old in ipairs(redis.call('ZRANGEBYSCORE', KEYS[4], '-inf', now, 'LIMIT', 0, 100)) do
@@ -48,6 +49,9 @@ local new = {name = name, size = size, deadline = now + tonumber(ARGV[7]), settl
 local to = string.match(name, '^[^\n]*')
 local pending = count(inbox('waiting', to))
 local old = pending >= max_pending and read(eviction_candidate(inbox('waiting', to), to, pending)) or nil
+if old and ARGV[11] == 'true' and accounts(old)[1] == accounts(new)[1] then
+  return {'full'}
+end
 
 -- Returns the partition's size in bytes once the new whisper has replaced the old one.
 local function size_after()

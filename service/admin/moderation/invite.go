@@ -105,18 +105,7 @@ func (s *Service) createInvitation(
 		return "", made, err
 	}
 	claims.ID = identity.InvitationID(token)
-	backend := c.Key || claims.By.Admin
-	stored, err := s.cfg.Grants.Add(
-		ctx,
-		grants.OfInvitation(claims, expires),
-		c.QuotaKey.Network,
-		c.RankIn(name),
-		backend,
-	)
-	if err != nil {
-		return "", made, err
-	}
-	if stored {
+	if s.cfg.Grants.Add(ctx, grants.OfInvitation(claims, expires), c.QuotaKey.Network, c.RankIn(name)) {
 		s.cfg.Catalog.Log(name, c.Identity, "invite", "")
 	}
 	c.LogAction("invited", "room", name, "by", c.User.ID, "until", expires)

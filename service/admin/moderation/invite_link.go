@@ -125,7 +125,7 @@ func (s *Service) admitsEveryone(claims identity.Grants) bool {
 	if s.cfg.Grants.CheckInvitation(claims, policy.Invite) != nil {
 		return false
 	}
-	created, persistent := s.cfg.CreatedAt(claims.Room)
+	created, persistent := s.cfg.InvitationsSince(claims.Room)
 	if !persistent {
 		return true
 	}

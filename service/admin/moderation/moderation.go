@@ -121,8 +121,9 @@ type Config struct {
 	SetSpeech func(
 		ctx context.Context, c caller.Caller, name string, language, vocabulary *string,
 	) (caller.Continuation, error)
-	// CreatedAt returns when a persistent room was created, or false for an ephemeral one. It does not block.
-	CreatedAt func(name string) (time.Time, bool)
+	// InvitationsSince returns the time before which an invitation was for another room of a persistent room's name, or
+	// false for an ephemeral room. It does not block.
+	InvitationsSince func(name string) (time.Time, bool)
 	// InvitationKey signs invitations if there are no API keys. It returns nil while there is none.
 	InvitationKey func() []byte
 	// AddressesOf returns the networks that a user has recently connected from. It may wait like Ranks.
@@ -160,6 +161,6 @@ func (s *Service) Module() module.Module {
 }
 
 func (s *Service) isPersistent(name string) bool {
-	_, persistent := s.cfg.CreatedAt(name)
+	_, persistent := s.cfg.InvitationsSince(name)
 	return persistent
 }

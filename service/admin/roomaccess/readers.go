@@ -51,6 +51,8 @@ type readerObject struct {
 	Bot    bool   `json:"bot,omitempty"`
 	// The account waits for approval or is disabled, and has this access once it is active.
 	Inactive bool `json:"inactive,omitempty"`
+	// Whoever gave the role is banned from the room. The user has this access again once that ban is lifted.
+	Suspended bool `json:"suspended,omitempty"`
 	// The name of the group that gives the role.
 	Group string `json:"group,omitempty"`
 	// The user who gave the role.
@@ -65,6 +67,8 @@ type accessParams struct {
 	Room string `json:"room"`
 	// The number of readers to skip.
 	Offset int `json:"offset,omitempty"`
+	// Lists the guests with an invitation last, of whom there can be thousands.
+	GuestsLast bool `json:"guestsLast,omitempty"`
 }
 
 // accessResult is a RoomAccess of the protocol: who can read or hear a persistent room, and the ways into it.
@@ -73,8 +77,12 @@ type accessResult struct {
 	Everyone string `json:"everyone,omitempty" enum:"accounts,guests"`
 	// The server has API keys, which read every room and can give any user a token for it.
 	Tokens bool `json:"tokens,omitempty"`
-	// Invitations of v0.1.0 or earlier, or from before the room was persistent, may work without being listed, until all
-	// invitations are revoked.
+	// The server sends the messages of rooms to a webhook receiver.
+	Webhooks bool `json:"webhooks,omitempty"`
+	// More than 2,000 guests have come by invitations, so the earliest are missing from `readers`.
+	MoreGuests bool `json:"moreGuests,omitempty"`
+	// Invitations of v0.1.0 or earlier, from before the room was persistent, or beyond the limit on listed ones may work
+	// without being listed, until all invitations are revoked.
 	Unlisted bool `json:"unlisted,omitempty"`
 	// A node of the cluster did not respond, or runs v0.1.0, so connected users may be missing from `readers` and
 	// `participants`.
@@ -85,8 +93,11 @@ type accessResult struct {
 	Total int `json:"total"`
 	// Newest first, on the first page only.
 	Grants []grants.Object `json:"grants"`
-	// Up to 1,000 users who are in voice, on the first page only. They stay when the room admits fewer people.
+	// Up to 1,000 users who are in voice, on the first page only. They stay when the room admits fewer people,
+	// unless it has `removeUnadmitted`.
 	Participants []identity.User `json:"participants,omitempty"`
+	// The IDs of the guests among `participants`.
+	Guests []string `json:"guests,omitempty"`
 	// The names of the users in `by`, by ID.
 	Names map[string]string `json:"names"`
 }
@@ -106,7 +117,7 @@ func (s *Service) roomAccess(ctx context.Context, c caller.Caller, in accessPara
 		ways = slices.DeleteFunc(ways, func(g grants.Grant) bool { // those to an earlier room of this name
 			return g.Kind == grants.Invitation && !s.admits(guestBy(g, "guest"), in.Room)
 		})
-		result := accessResult{Everyone: s.everyoneIn(in.Room), Tokens: s.cfg.Tokens.HaveTokens()}
+		result := accessResult{Everyone: s.everyoneIn(in.Room), Tokens: s.cfg.Tokens.HaveTokens(), Webhooks: s.cfg.Webhooks}
 		if result.Unlisted, err = s.cfg.Grants.HasUnlisted(ctx, in.Room); err != nil {
 			return nil, err
 		}
@@ -114,15 +125,28 @@ func (s *Service) roomAccess(ctx context.Context, c caller.Caller, in accessPara
 		inside, err := s.participantsOf(ctx, in.Room)
 		connected, complete := s.connected(ctx, in.Room, result.Everyone, inside)
 		result.Incomplete = err != nil || !complete
-		readers, err := s.readersOf(ctx, in.Room, ways, connected)
+		users, err := s.cfg.Grants.UsersIn(ctx, in.Room)
 		if err != nil {
 			return nil, err
+		}
+		result.MoreGuests = grants.AreTruncated(users, in.Room)
+		readers, err := s.readersOf(ctx, in.Room, ways, users, connected)
+		if err != nil {
+			return nil, err
+		}
+		if in.GuestsLast {
+			readers = withGuestsLast(readers)
 		}
 		if in.Offset > 0 {
 			ways, inside = nil, nil
 		}
 		result.Total, result.Grants = len(readers), s.cfg.Grants.Describe(ways)
 		result.Participants = inside[:min(maxListed, len(inside))]
+		for _, u := range result.Participants {
+			if s.identityOf(u.ID).Guest {
+				result.Guests = append(result.Guests, u.ID)
+			}
+		}
 		readers = readers[min(in.Offset, len(readers)):]
 		result.Readers = append([]readerObject{}, readers[:min(readersPerPage, len(readers))]...)
 		for i, r := range result.Readers {
@@ -166,13 +190,9 @@ func (s *Service) everyoneIn(name string) string {
 
 // readersOf puts everybody who might have access to the policy, and adds those who are connected.
 func (s *Service) readersOf(
-	ctx context.Context, name string, ways []grants.Grant, connected []readerObject,
+	ctx context.Context, name string, ways []grants.Grant, users []grants.User, connected []readerObject,
 ) ([]readerObject, error) {
 	staff, err := s.cfg.StaffAndBots(ctx)
-	if err != nil {
-		return nil, err
-	}
-	users, err := s.cfg.Grants.UsersIn(ctx, name)
 	if err != nil {
 		return nil, err
 	}
@@ -192,6 +212,10 @@ func (s *Service) readersOf(
 		consider(s.identityOf(user), r)
 		if account, _ := s.cfg.Account(user); account.Rank != 0 && !account.Active && found[user].Reason == "" {
 			r.User.ID, r.Inactive = user, true
+			found[user] = r
+		}
+		if s.cfg.Catalog.IsHeldOut(name, user) && found[user].Reason == "" {
+			r.User.ID, r.Suspended = user, true
 			found[user] = r
 		}
 	})
@@ -226,6 +250,14 @@ func (s *Service) readersOf(
 	}), nil
 }
 
+func withGuestsLast(sorted []readerObject) []readerObject {
+	guests := slices.IndexFunc(sorted, func(r readerObject) bool { return r.Reason != byLink })
+	if guests < 0 {
+		return sorted
+	}
+	return slices.Concat(sorted[guests:], sorted[:guests])
+}
+
 var rankNames = map[policy.Rank]string{policy.Moderator: "moderator", policy.Owner: "owner"}
 
 func (s *Service) participantsOf(ctx context.Context, name string) ([]identity.User, error) {
@@ -256,7 +288,7 @@ func (s *Service) connected(
 	}
 	for _, u := range inside {
 		if account, _ := s.cfg.Account(u.ID); everyone == "" || account.Rank == 0 {
-			all = append(all, readerObject{User: u, Reason: asPresent})
+			all = append(all, readerObject{User: u, Reason: asPresent, Role: string(s.cfg.RoleOf(name, u.ID))})
 		}
 	}
 	return all, len(remote) >= others && ctx.Err() == nil

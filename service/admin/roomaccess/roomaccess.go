@@ -17,6 +17,7 @@ import (
 	"hubbub/internal/policy"
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
+	"hubbub/room"
 	"hubbub/room/live"
 )
 
@@ -38,6 +39,8 @@ type Catalog interface {
 	ExcludesModerators(name string) bool
 	// EachMember calls f for each role in a room: first users' own with who gave them, then those through a group.
 	EachMember(name string, f func(user, role, by, group string))
+	// IsHeldOut reports whether a user's role gives no access while whoever gave it is banned.
+	IsHeldOut(name, user string) bool
 	// CheckAmongHosts returns an error if giving a user a role, or none, is more than one host may do to another.
 	CheckAmongHosts(c caller.Caller, name, user, role string) error
 	// MayChange charges a change to the rate limit, and returns an error if that is exceeded.
@@ -68,6 +71,10 @@ type Config struct {
 	StaffAndBots func(ctx context.Context) ([]string, error)
 	// Listeners lists who listens to a room from outside with a token of their own. It may wait for other nodes.
 	Listeners func(ctx context.Context, name string) []identity.User
+	// Webhooks is set if a receiver gets the messages of rooms.
+	Webhooks bool
+	// RoleOf returns a participant's role, or "" if this node has no replica of the room. It takes the room's lock.
+	RoleOf func(name, user string) room.Role
 	// Roster lists who is in a room. It may wait for the room's owner node.
 	Roster func(ctx context.Context, name string) ([]live.User, bool, error)
 }

@@ -25,12 +25,13 @@ type scope struct {
 	kind  postdb.Kind
 	room  string   // for room conversations
 	users []string // member IDs, for other conversations
+	owner string   // of a group chat
 	// people are the members with their names, as far as they are known.
 	people []person.Person
 }
 
 func scopeOf(c postdb.Conversation) scope {
-	sc := scope{kind: c.Kind, room: c.Room, people: c.People}
+	sc := scope{kind: c.Kind, room: c.Room, people: c.People, owner: c.Owner}
 	for _, p := range c.People {
 		sc.users = append(sc.users, p.ID)
 	}
@@ -112,8 +113,8 @@ func (s *core) cachedScope(c caller.Caller, d *device, id postdb.ID) (sc scope, 
 	return scope{}, false
 }
 
-// resolveScope returns the scope of a conversation that the caller writes to. During a database outage it falls back to
-// cachedScope.
+// resolveScope returns the scope of a conversation, or an error unless the caller may send to it. During a database
+// outage it falls back to cachedScope.
 func (s *core) resolveScope(ctx context.Context, c caller.Caller, d *device, id postdb.ID) (scope, error) {
 	var found postdb.Conversation
 	err := s.outage.try(ctx, func(ctx context.Context) (err error) {
@@ -127,10 +128,8 @@ func (s *core) resolveScope(ctx context.Context, c caller.Caller, d *device, id 
 	if err != nil && !cached {
 		return scope{}, err
 	}
-	if sc.kind == postdb.Direct {
-		if err := s.mayMessage(ctx, c, sc.other(c.User.ID)); err != nil {
-			return scope{}, err
-		}
+	if err := s.maySend(ctx, c, sc); err != nil {
+		return scope{}, err
 	}
 	if !cached {
 		s.introduce(ctx, c.User.ID, found)
@@ -229,9 +228,5 @@ func (s *core) moderates(ctx context.Context, c caller.Caller, sc scope, message
 	if err != nil || author == c.User.ID {
 		return false, err
 	}
-	// The first check spares the other nodes a request for the author's rank.
-	if err := c.May(policy.ModerateMessages, caller.Target{Room: sc.room}); err != nil {
-		return false, err
-	}
-	return true, c.May(policy.ModerateMessages, caller.Target{Room: sc.room, Rank: s.RankOf(ctx, author)})
+	return true, c.May(policy.ModerateMessages, caller.Target{Room: sc.room})
 }

@@ -13,6 +13,7 @@ import (
 	"hubbub/api/wire"
 	"hubbub/internal/policy"
 	"hubbub/service/chat/conversation/postdb"
+	"hubbub/service/chat/whisper"
 )
 
 const maxEmoji = 16 // code points, including joiners
@@ -33,6 +34,8 @@ func toProtocolError(err error) error {
 	case errors.Is(err, postdb.ErrForbidden), errors.Is(err, postdb.ErrNotOwner), errors.Is(err, postdb.ErrWasRemoved),
 		errors.Is(err, postdb.ErrStaysOut):
 		return wire.Forbidden("%s", err)
+	case errors.Is(err, whisper.ErrFull):
+		return wire.Unavailable("%s", whisper.ErrFull)
 	case errors.Is(err, postdb.ErrFull), errors.Is(err, postdb.ErrEmpty):
 		return wire.Invalid("%s", err)
 	}
@@ -105,7 +108,7 @@ func (s *editor) edit(ctx context.Context, c caller.Caller, in editParams) (call
 			return nil, err
 		}
 		sc := scopeOf(found)
-		if err := sc.mayWrite(c); err != nil {
+		if err := s.maySend(ctx, c, sc); err != nil {
 			return nil, err
 		}
 		before, err := s.Message(ctx, in.Conversation, in.Seq)
@@ -156,8 +159,7 @@ func (s *editor) notifyMentioned(ctx context.Context, post postdb.Post, newMenti
 	}
 }
 
-// remove deletes one of the caller's messages. Room hosts can delete any message, unless its author ranks above
-// them.
+// remove deletes one of the caller's messages. Room hosts can delete any message.
 func (s *editor) remove(ctx context.Context, c caller.Caller, in seqParams) (caller.Continuation, error) {
 	id, err := parseID(in.Conversation)
 	if err != nil {

@@ -22,8 +22,8 @@ type Rooms interface {
 	AudienceOf(room string) postdb.Audience
 	// Admit returns a protocol error unless the user may read a room's messages.
 	Admit(room string, who identity.Identity, network netip.Prefix) error
-	// Purged records in a room's audit log that a user's recent messages were deleted. It must not block.
-	Purged(room string, by identity.Identity, user string)
+	// Names lists the persistent rooms.
+	Names() []string
 }
 
 // Groups resolves mentions of user groups.
@@ -37,12 +37,6 @@ type Groups interface {
 	MayMention(by identity.Identity, mention string) bool
 	// Members returns the sorted IDs of a group's members. It must not block.
 	Members(id string) []string
-}
-
-// Privacy knows whom users let reach them.
-type Privacy interface {
-	// Refusals reports whether a user refuses new direct messages, and being added to group chats. It must not block.
-	Refusals(user string) (direct, groups bool)
 }
 
 // Notifier sends push notifications to offline users. Its methods must not block.

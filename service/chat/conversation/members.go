@@ -7,6 +7,7 @@ import (
 
 	"hubbub/api/caller"
 	"hubbub/api/identity"
+	"hubbub/api/module"
 	"hubbub/api/online"
 	"hubbub/api/wire"
 	"hubbub/internal/policy"
@@ -23,7 +24,9 @@ type changeParams struct {
 	Remove []string `json:"remove,omitempty"`
 	// Which messages trigger notifications.
 	Notify postdb.Notify `json:"notify,omitempty" enum:"all,mentions,nothing"`
-	Leave  bool          `json:"leave,omitempty"`
+	// With `add`: each new member gets a system message, which tells the others.
+	Announce bool `json:"announce,omitempty"`
+	Leave    bool `json:"leave,omitempty"`
 	// With `leave`: nobody can add the caller to this group again for a day.
 	StayOut bool `json:"stayOut,omitempty"`
 }
@@ -66,7 +69,7 @@ func (s *membership) change(ctx context.Context, c caller.Caller, in changeParam
 	if err := in.checkRemoval(c.User.ID); err != nil {
 		return nil, err
 	}
-	if err := s.mayAdd(c, add); err != nil {
+	if err := mayAdd(c, add); err != nil {
 		return nil, err
 	}
 	if err := s.admit(c, name); err != nil {
@@ -107,6 +110,9 @@ func (s *membership) change(ctx context.Context, c caller.Caller, in changeParam
 		case now.Kind == postdb.Group && (regroups || change.Leave):
 			s.notifyMembers(ctx, now, slices.Concat(scopeOf(before).users, scopeOf(now).users))
 			s.announceRemovals(ctx, c, before, now, in.Remove)
+			if in.Announce {
+				s.announceAdditions(ctx, c, before, now)
+			}
 		case change.Leave:
 			s.publish(online.NoSender, event{Conversation: id, Users: []string{c.User.ID}, Frame: leftFrame(id)})
 		case change.Notify != "":
@@ -128,7 +134,7 @@ func (s *membership) mayRename(c caller.Caller, group postdb.Conversation) error
 			return c.May(policy.Write, caller.Target{Recipient: member.ID})
 		}
 	}
-	return nil
+	return scopeOf(group).checkOwner(c)
 }
 
 // leftFrame notifies a user that they are no longer in a conversation.
@@ -200,6 +206,16 @@ func (s *membership) announceRemovals(
 		}).Wait(ctx)
 		if err != nil {
 			s.Log.Warn("failed to post the removal of a group member", "conversation", now.ID, "err", err)
+		}
+	}
+}
+
+// announceAdditions posts a system message about each new member.
+func (s *membership) announceAdditions(ctx context.Context, c caller.Caller, before, now postdb.Conversation) {
+	earlier, sc := scopeOf(before).users, scopeOf(now)
+	for _, user := range sc.users {
+		if !slices.Contains(earlier, user) {
+			s.postReadersChange(ctx, now.ID, sc, module.ReadersChange{By: c.Identity, Kind: module.ReaderAdded, User: user})
 		}
 	}
 }

@@ -100,13 +100,13 @@ func (s *Sending) resolveMentions(
 			wanted = append(wanted, mention.Match{IDs: []string{id}})
 		}
 	}
-	if m.repliesTo != "" && m.repliesTo != c.User.ID && s.refusal(c, sc, m.repliesTo) == "" {
+	if m.repliesTo != "" && m.repliesTo != c.User.ID && s.refusal(ctx, c, sc, m.repliesTo) == "" {
 		ids = append(ids, m.repliesTo)
 	}
 	for _, match := range wanted {
 		miss, reached := unreachedObject{ID: match.IDs[0], Name: match.Written}, false
 		for _, id := range match.IDs {
-			switch miss.Reason = s.refusal(c, sc, id); {
+			switch miss.Reason = s.refusal(ctx, c, sc, id); {
 			case miss.Reason != "":
 			case slices.Contains(outsiders, id):
 				miss.Reason = "no_access"
@@ -145,7 +145,7 @@ func appendNew[T comparable](all []T, one T) []T {
 
 // refusal returns why the caller cannot mention id in a conversation, or "". In a room only a host can mention
 // everybody; the access of mentioned users is checked on delivery.
-func (s *Sending) refusal(c caller.Caller, sc scope, id string) string {
+func (s *Sending) refusal(ctx context.Context, c caller.Caller, sc scope, id string) string {
 	switch {
 	case isEverybody(id):
 		if sc.kind == postdb.Room && !sc.isModeratedBy(c) {
@@ -157,6 +157,8 @@ func (s *Sending) refusal(c caller.Caller, sc scope, id string) string {
 		}
 	case sc.kind != postdb.Room && !slices.Contains(sc.users, id):
 		return "no_access"
+	case sc.kind == postdb.Room && !s.mayMention(ctx, c, sc.room, id):
+		return "forbidden"
 	}
 	return ""
 }

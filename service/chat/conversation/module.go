@@ -66,6 +66,10 @@ func (s *Service) Module(network func(*http.Request) netip.Prefix) module.Module
 				},
 			)
 		},
+		Rooms: module.RoomHooks{
+			Removed:        func(context.Context, string) { s.store.Sweep() },
+			ReadersChanged: s.roomReadersChanged,
+		},
 		UserData: s.Reading.userData(),
 		Hooks: module.Hooks{
 			Connecting: func(ctx context.Context, c *online.Client) { s.RegisterUser(ctx, c.Identify(), c.Network) },

@@ -61,7 +61,7 @@ func (s *membership) open(ctx context.Context, c caller.Caller, in openParams) (
 	if err := checkGroup(name, users); err != nil {
 		return nil, err
 	}
-	if err := s.mayAdd(c, users); err != nil {
+	if err := mayAdd(c, users); err != nil {
 		return nil, err
 	}
 	if wait := s.unknownUserLimit.Admit(c.Received, c.QuotaKey.Network); wait > 0 {

@@ -32,7 +32,7 @@ const (
 )
 
 type purgeRange struct {
-	// A persistent room. Without it, all rooms, which is for server moderators.
+	// A persistent room. Without it, all rooms that the caller may moderate, which is for server moderators.
 	Room string `json:"room,omitempty"`
 	// Unix time in milliseconds. A time more than 7 days ago counts as 7 days ago.
 	Since int `json:"since"`
@@ -102,6 +102,8 @@ func (s *editor) purge(
 			return nil, wire.NotFound("persistent room not found: the chat of an ephemeral room cannot be deleted")
 		}
 		purge.Room = room.ID
+	} else {
+		purge.Except = s.closedTo(c)
 	}
 	if err := s.admit(c, ""); err != nil {
 		return nil, err
@@ -130,6 +132,17 @@ func (s *editor) purge(
 		}
 		return run.purgeResult, err
 	}, nil
+}
+
+// closedTo returns the conversations of the rooms whose messages the caller may not moderate.
+func (s *editor) closedTo(c caller.Caller) (closed []postdb.ID) {
+	for _, name := range s.Rooms.Names() {
+		room, persistent := s.Rooms.ConversationOf(name)
+		if persistent && c.May(policy.ModerateMessages, caller.Target{Room: name}) != nil {
+			closed = append(closed, room.ID)
+		}
+	}
+	return closed
 }
 
 // publishWithdrawn takes deleted conversations from their members' lists and devices.
@@ -193,7 +206,7 @@ func (r *purgeRun) publish(ctx context.Context, changed []postdb.Purged) {
 		in.oldest = min(cmp.Or(in.oldest, p.Seq), p.Seq)
 		if key := [2]string{in.Room, p.From.ID}; !r.logged[key] && len(r.logged) < maxLogged {
 			r.logged[key] = true
-			s.Rooms.Purged(in.Room, r.by, p.From.ID)
+			s.Modules().Purged(in.Room, r.by, p.From.ID)
 		}
 	}
 }

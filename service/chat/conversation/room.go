@@ -1,12 +1,14 @@
 package conversation
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
 	"hubbub/api/caller"
 	"hubbub/api/objects"
 	"hubbub/api/wire"
+	"hubbub/room"
 	"hubbub/service/chat/conversation/postdb"
 )
 
@@ -81,4 +83,30 @@ func (s *RoomChat) History(ctx context.Context, room string, before, after *int,
 		}
 		return objects.HistoryResult{Messages: messages}, nil
 	}
+}
+
+// Import stores the messages of a room that was ephemeral, without those of erased users. It notifies nobody, because
+// they were delivered then.
+func (s *RoomChat) Import(ctx context.Context, conversation int64, messages []room.Message) (err error) {
+	var appending []*postdb.PendingAppend
+	for _, m := range messages {
+		if s.Queues.ErasedSince(m.User, m.Time) {
+			continue
+		}
+		from, known, err := s.lookUp(ctx, m.User)
+		if err != nil {
+			return err
+		}
+		if !known {
+			from.Name = m.Name
+		}
+		appending = append(appending, s.store.Append(postdb.Draft{
+			Conversation: postdb.ID(conversation), From: from, Text: m.Text, Time: m.Time, Nonce: "\x01imported " + m.ID,
+		}))
+	}
+	for _, one := range appending {
+		_, _, failure := one.Wait(ctx)
+		err = cmp.Or(err, failure)
+	}
+	return err
 }

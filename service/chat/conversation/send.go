@@ -10,7 +10,6 @@ import (
 	"hubbub/api/objects"
 	"hubbub/api/online"
 	"hubbub/api/wire"
-	"hubbub/internal/policy"
 	"hubbub/internal/storage"
 	"hubbub/service/chat/conversation/postdb"
 	"hubbub/service/chat/files/filedb"
@@ -240,9 +239,6 @@ func (s *Sending) post(_ context.Context, c caller.Caller, in postParams) (calle
 		if p.scope, err = s.resolveScope(ctx, c, p.device, id); err != nil {
 			return nil, err
 		}
-		if err := p.scope.mayWrite(c); err != nil {
-			return nil, err
-		}
 		if p.mentions, err = s.resolveMentions(ctx, c, p.scope, mentioning{
 			mentionParams: in.mentionParams, text: text, repliesTo: s.authorOf(ctx, id, in.Reply),
 		}); err != nil {
@@ -261,11 +257,7 @@ func (s *Sending) post(_ context.Context, c caller.Caller, in postParams) (calle
 
 // postDirect sends a direct message, also to devices that only support whispers.
 func (p *pendingPost) postDirect(ctx context.Context) (any, error) {
-	to := p.scope.other(p.from.User.ID)
-	if err := p.from.May(policy.Whisper, caller.Target{Recipient: to}); err != nil {
-		return nil, err
-	}
-	p.address(to)
+	p.address(p.scope.other(p.from.User.ID))
 	done, err := p.persist(ctx, func() {})
 	if err != nil {
 		return nil, err
@@ -293,6 +285,7 @@ func (s *Sending) Whisper(c caller.Caller, to, text, nonce string, files []strin
 		var done postOutcome
 		persisted := false
 		p.address(to)
+		p.whisper.Refusable = true
 		err := s.outage.try(ctx, func(ctx context.Context) (err error) {
 			found, persisted, err = s.direct(ctx, caller.PersonOf(c.Identity), to, c.QuotaKey.Network)
 			return err
@@ -362,6 +355,7 @@ func (p *pendingPost) address(to string) {
 func (p *pendingPost) whisperOf(post postdb.Post) whisper.Whisper {
 	m := *p.whisper
 	m.Text = withFiles(m.Text, post.Files)
+	m.Refusable = m.Refusable && p.pending == "" // the sender of a buffered one has its result
 	if post.Seq > 0 {
 		m.Conversation, m.Seq, m.Time = post.Conversation.String(), post.Seq, post.Time
 	}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"hubbub/api/caller"
+	"hubbub/api/module"
 	"hubbub/api/online"
 	"hubbub/api/wire"
 	"hubbub/cluster/rpc"
@@ -31,7 +32,8 @@ type Config struct {
 	Storage *storage.DB
 	Rooms   Rooms
 	Groups  Groups
-	Privacy Privacy
+	// Modules returns the server's modules. It is not called before the server has clients.
+	Modules func() module.List
 	// AccountsNamed returns the accounts whose name or login is one of names, ignoring case. It blocks on the database.
 	AccountsNamed func(ctx context.Context, names []string) ([]Account, error)
 	// Online returns the users who are connected to any node. It may block until ctx ends.

@@ -44,6 +44,8 @@ type postObject struct {
 	Mentioned bool `json:"mentioned,omitempty"`
 	// Set in a system message: `from` has removed this user from the group. `text` says so in English.
 	Removed *identity.User `json:"removed,omitempty"`
+	// Set in a system message: `from` has changed who can read the conversation. `text` says so in English.
+	Readers *readersObject `json:"readers,omitempty"`
 	// Whether a bot or integration sent it.
 	Automatic bool             `json:"automatic,omitempty"`
 	Reactions []reactionObject `json:"reactions,omitempty"`
@@ -133,6 +135,8 @@ type latestObject struct {
 	Call  *callObject   `json:"call,omitempty"`
 	// As in the message.
 	MentionNames []mentionName `json:"mentionNames,omitempty"`
+	// As in the message.
+	Readers *readersObject `json:"readers,omitempty"`
 }
 
 type conversationsResult struct {
@@ -246,7 +250,7 @@ func sharedPost(p postdb.Post) postObject {
 	for _, r := range p.Reactions {
 		o.Reactions = append(o.Reactions, reactionObject(r))
 	}
-	o.Call = callOnWire(p.Call)
+	o.Call, o.Readers = callOnWire(p.Call), readersOnWire(p.Readers)
 	if p.Removed != nil {
 		o.Removed = new(userOnWire(*p.Removed))
 	}
@@ -299,6 +303,7 @@ func conversationOnWire(c postdb.Conversation) conversationObject {
 			Call:  callOnWire(p.Call),
 
 			MentionNames: namesOnWire(p.MentionNames),
+			Readers:      readersOnWire(p.Readers),
 		}
 	}
 	return o

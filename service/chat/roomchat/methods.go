@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
+	"slices"
 
 	"hubbub/api/caller"
 	"hubbub/api/objects"
@@ -65,7 +66,8 @@ type historyParams struct {
 	Limit *int `json:"limit,omitempty"`
 }
 
-// history returns the current room's earlier messages, oldest first.
+// history returns the current room's earlier messages, oldest first. In a call to which people were added, those are
+// only the ones since the caller has joined.
 func (s *Service) history(ctx context.Context, c caller.Request, in historyParams) (any, error) {
 	limit := maxHistory
 	if in.Limit != nil {
@@ -98,6 +100,15 @@ func (s *Service) history(ctx context.Context, c caller.Request, in historyParam
 	kept, err := s.cfg.SeatOf(c.Seat).History(before, after, limit)
 	if err != nil {
 		return nil, err
+	}
+	if len(kept) > 0 && s.cfg.HasGrown(ctx, c.Seat.Room()) {
+		own, err := c.Seat.Participant()
+		if err != nil {
+			return nil, err
+		}
+		kept = slices.DeleteFunc(kept, func(m room.Message) bool {
+			return m.User != own.User && !m.Time.After(own.JoinedAt)
+		})
 	}
 	messages := make([]objects.Message, 0, len(kept))
 	for _, m := range kept {

@@ -4,6 +4,7 @@ package roomchat
 
 import (
 	"context"
+	"errors"
 	"net/netip"
 
 	"hubbub/api/caller"
@@ -24,6 +25,8 @@ type Conversations interface {
 	Chat(c caller.Caller, room, text, nonce string) (caller.Continuation, error)
 	// History returns a continuation that reads up to limit messages from the database. A nil bound is open.
 	History(ctx context.Context, room string, before, after *int, limit int) caller.Continuation
+	// Import stores the messages of a room that was ephemeral. It blocks on the database.
+	Import(ctx context.Context, conversation int64, messages []room.Message) error
 }
 
 // Seat is what the service needs of a [caller.Seat] in addition.
@@ -54,6 +57,9 @@ type Config struct {
 	Announce func(
 		ctx context.Context, name string, from room.JoinRequest, text, nonce string, automatic bool,
 	) (live.Posted, error)
+	// HasGrown reports whether a room is that of a call between two users to which others can be added. It may wait
+	// briefly.
+	HasGrown func(ctx context.Context, name string) bool
 	// OnMessage, if not nil, is called under the room's lock and must not block.
 	OnMessage func(Message)
 }
@@ -78,7 +84,37 @@ func (s *Service) Module() module.Module {
 				wire.NeedsConnection,
 			),
 		},
+		Rooms: module.RoomHooks{Promote: s.promote},
 	}
+}
+
+// promote carries an ephemeral room's chat into its conversation, if that is asked for.
+func (s *Service) promote(_ context.Context, p module.Promotion) (module.Carry, error) {
+	if !p.KeepChat {
+		return module.Carry{}, nil
+	}
+	seat := s.cfg.SeatOf(p.By.Seat)
+	messages, err := seat.History(0, 0, 0)
+	imported := 0 // the last Seq
+	return module.Carry{
+		Store: func(ctx context.Context, into module.StoredRoom) error {
+			if len(messages) > 0 {
+				imported = messages[len(messages)-1].Seq
+			}
+			return s.cfg.Conversations.Import(ctx, into.Conversation, messages)
+		},
+		// The room has taken messages until now.
+		Finish: func(ctx context.Context, into module.StoredRoom) error {
+			late, err := seat.History(0, imported, 0)
+			if err == nil && p.By.Seat.Room() != p.Room {
+				err = errors.New("the room's creator has left it")
+			}
+			if err != nil {
+				return err
+			}
+			return s.cfg.Conversations.Import(ctx, into.Conversation, late)
+		},
+	}, err
 }
 
 // isStored reports whether a room's messages go to its conversation.

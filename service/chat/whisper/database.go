@@ -65,12 +65,8 @@ func (in *Database) AddInTx(ctx context.Context, q storage.Querier, whispers []W
 // add inserts whispers and returns how many were new.
 func (in *Database) add(ctx context.Context, q storage.Querier, whispers ...Whisper) (added int64, err error) {
 	var rows []any
-	var targets []string
 	for _, w := range whispers {
-		quotaKey, size := w.From, w.Size()
-		if w.Network.IsValid() {
-			quotaKey = w.Network.String()
-		}
+		size := w.Size()
 		if w.Seq > 0 {
 			w.Text, size = "", 0
 		}
@@ -78,9 +74,8 @@ func (in *Database) add(ctx context.Context, q storage.Querier, whispers ...Whis
 		if err != nil {
 			return 0, err
 		}
-		rows = append(rows, w.To, w.ID, w.From, quotaKey, w.Time.UnixMilli(), in.now().Add(in.limits.Age).UnixMilli(),
+		rows = append(rows, w.To, w.ID, w.From, w.payer(), w.Time.UnixMilli(), in.now().Add(in.limits.Age).UnixMilli(),
 			size, body)
-		targets = append(targets, w.To)
 	}
 	const columns = 8
 	for from, to := range storage.Chunks(len(whispers)) {
@@ -93,12 +88,24 @@ func (in *Database) add(ctx context.Context, q storage.Querier, whispers ...Whis
 		}
 		added += n
 	}
-	return added, in.trim(ctx, q, targets)
+	return added, in.trim(ctx, q, whispers)
+}
+
+// payer returns the network or sender whose share of an inbox a whisper takes.
+func (w Whisper) payer() string {
+	if w.Network.IsValid() {
+		return w.Network.String()
+	}
+	return w.From
 }
 
 // trim evicts whispers of users over the per-user limit. Each step drops the oldest whisper of the sender or network
-// that had the most before the newest one arrived.
-func (in *Database) trim(ctx context.Context, q storage.Querier, targets []string) error {
+// that had the most before the newest one arrived. It returns ErrFull rather than drop one for its own payer's Refusable one.
+func (in *Database) trim(ctx context.Context, q storage.Querier, added []Whisper) error {
+	var targets []string
+	for _, w := range added {
+		targets = append(targets, w.To)
+	}
 	placeholders, args := storage.List(targets)
 	counts, err := storage.Map[string, int](ctx, q, fmt.Sprintf(
 		`SELECT target, count(*) FROM whispers WHERE settled = 0 AND target IN %s GROUP BY target HAVING count(*) > %d`,
@@ -107,9 +114,14 @@ func (in *Database) trim(ctx context.Context, q storage.Querier, targets []strin
 	), args...)
 	for target, n := range counts {
 		for ; n > in.limits.PerUser && err == nil; n-- {
-			_, err = q.ExecContext(ctx, `DELETE FROM whispers WHERE number = (SELECT min(number) FROM whispers
+			var payer string
+			payer, err = storage.One[string](ctx, q, `DELETE FROM whispers WHERE number = (SELECT min(number) FROM whispers
 				WHERE settled = 0 AND target = $1 AND number < (SELECT max(number) FROM whispers WHERE settled = 0 AND target = $1)
-				GROUP BY payer ORDER BY count(*) DESC, min(number) LIMIT 1)`, target)
+				GROUP BY payer ORDER BY count(*) DESC, min(number) LIMIT 1) RETURNING payer`, target)
+			isOwn := func(w Whisper) bool { return w.Refusable && w.To == target && w.payer() == payer }
+			if err == nil && slices.ContainsFunc(added, isOwn) {
+				return ErrFull
+			}
 		}
 	}
 	return err

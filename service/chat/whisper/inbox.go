@@ -26,6 +26,8 @@ type Whisper struct {
 	Nonce string
 	// Network is the sender's source network (share.Network). The zero Prefix has no quota of its own.
 	Network netip.Prefix
+	// Refusable means that the sender waits for the result, so that a full inbox can reject it. It is not stored.
+	Refusable bool
 }
 
 // Inbox stores whispers until a device acknowledges them, which settles them.
@@ -38,8 +40,8 @@ type Whisper struct {
 // applied.
 type Inbox interface {
 	// Store appends a whisper to its recipient's queue. It is idempotent: a pending whisper keeps its position, and one
-	// settled within SettledRetention is not added again. Over the per-user limit, the oldest are evicted. With ErrFull
-	// nothing was stored.
+	// settled within SettledRetention is not added again. Over the per-user limit, the oldest are evicted, unless that
+	// would be the sender's own and the whisper is Refusable. With ErrFull nothing was stored.
 	Store(ctx context.Context, w Whisper) (Deposit, error)
 	// Pending returns a user's pending whispers in insertion order.
 	Pending(ctx context.Context, user string) ([]Whisper, error)
@@ -121,6 +123,8 @@ type record struct {
 	Nonce        string `json:"nonce,omitempty"`
 
 	Network netip.Prefix `json:"network,omitzero"`
+
+	Refusable bool `json:"-"`
 }
 
 // Encode returns the form in which an Inbox stores a whisper.

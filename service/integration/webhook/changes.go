@@ -42,6 +42,11 @@ func (h *Hooks) AccountDeleted(user string) {
 	}
 }
 
+// WantsMessages reports whether a receiver gets the texts of messages.
+func (h *Hooks) WantsMessages() bool {
+	return h.wants(string(messageCreated)) || h.wants(string(messageEdited))
+}
+
 // WantsRevisions reports whether QueueEdit or QueueDeletion has an effect.
 func (h *Hooks) WantsRevisions() bool {
 	return h.wants(string(messageEdited)) || h.wants(string(messageDeleted))

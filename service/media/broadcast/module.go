@@ -31,6 +31,7 @@ func (s *Service) Module() module.Module {
 		ServesOptions:   ServesOptions,
 		AllowsAnyOrigin: s.allowsAnyOrigin,
 		Hooks:           module.Hooks{Request: s.followCloseRoom},
+		Rooms:           module.RoomHooks{Promote: s.keys.promote},
 		Drain:           module.Drain{Migrate: s.Close},
 		Close:           s.Close,
 		UserData:        []userdata.Provider{s.userData()},

@@ -21,6 +21,7 @@ func (s *Service) Module() module.Module {
 			caller.Serve[struct{}]("cancel_phone_call", policy.Attend, s.cancelPhoneCall),
 		},
 		Notifications: []wire.NotificationSpec{noticeCall.Spec()},
+		Rooms:         module.RoomHooks{Promote: s.pins.promote, Removed: s.pins.removed},
 		Drain:         module.Drain{Begin: s.Drain, Clients: s.Calls},
 		Close:         s.Close,
 		UserData:      []userdata.Provider{userData(s.cfg.Records, s.cfg.Grants)},

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"hubbub/api/caller"
+	"hubbub/api/identity"
 	"hubbub/api/wire"
 	"hubbub/internal/policy"
 	"hubbub/service/user/accounts"
@@ -30,7 +31,8 @@ type peopleResult struct {
 	People []accountwire.PublicProfile `json:"people"`
 }
 
-// people looks up to 100 users, with or without an account.
+// people looks up to 100 users, with or without an account. An access token finds only those whom it could list or
+// contact, and those who share its room or one of its conversations.
 func (s *Service) people(ctx context.Context, c caller.Caller, in peopleParams) (caller.Continuation, error) {
 	users := in.Users
 	switch {
@@ -61,8 +63,12 @@ func (s *Service) find(ctx context.Context, c caller.Caller, in peopleParams) (f
 		}
 		return found, err
 	}
-	s.cfg.Watchers.add(c.Seat, in.Users)
-	all, err := s.store.People(ctx, in.Users)
+	users, err := s.knownTo(ctx, c, in.Users)
+	if err != nil {
+		return nil, err
+	}
+	s.cfg.Watchers.add(c.Seat, users)
+	all, err := s.store.People(ctx, users)
 	for _, known := range all {
 		if known.Account != nil {
 			found = append(found, accountwire.PersonOf(*known.Account))
@@ -71,4 +77,26 @@ func (s *Service) find(ctx context.Context, c caller.Caller, in peopleParams) (f
 		}
 	}
 	return found, err
+}
+
+// knownTo leaves out the users whose existence the caller's access token hides.
+func (s *Service) knownTo(ctx context.Context, c caller.Caller, users []string) ([]string, error) {
+	if c.Guest || c.Device != "" || c.Grants.Admin {
+		return users, nil
+	}
+	findsAnyone := c.Grants.List || c.Grants.Call || c.Grants.Whisper == identity.WhisperAny
+	var known, others []string
+	for _, user := range users {
+		isFound := c.Grants.MayContact(user) && (findsAnyone || c.Grants.Contacts != nil)
+		if isFound || user == c.User.ID || c.Seat.RoomWith(user) != "" {
+			known = append(known, user)
+		} else {
+			others = append(others, user)
+		}
+	}
+	if len(others) == 0 {
+		return known, nil
+	}
+	met, err := s.cfg.Acquaintances(ctx, c.User.ID, others)
+	return append(known, met...), err
 }

@@ -48,6 +48,8 @@ type Config struct {
 	Watchers  *Watchers
 	// Identify adds Login and Namesake to the profiles of accounts. It may block until ctx ends.
 	Identify func(ctx context.Context, profiles []accountwire.PublicProfile) error
+	// Acquaintances returns those of some users who share a conversation with a user. It blocks on the database.
+	Acquaintances func(ctx context.Context, user string, among []string) ([]string, error)
 	// ImageQueue schedules image resizing.
 	ImageQueue *quota.FairQueue
 }

@@ -136,6 +136,11 @@ func (s *Service) Create(
 				"err", err)
 		}
 	}
+	if identity.IsGuestID(a.User) { // before their session becomes the account's
+		if err := s.cfg.KeepInvitations(ctx, identity.User{ID: a.User, Name: a.Name}); err != nil {
+			s.cfg.Log.Warn("failed to give a new account the rooms that it had as a guest", "user", a.User, "err", err)
+		}
+	}
 	if a.State == accountdb.Waiting { // no sign-in follows, through which the nodes would learn of it
 		s.cfg.Accounts.Publish(ctx, accounts.Event{User: a.User, Check: true})
 	}

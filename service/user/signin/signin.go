@@ -14,6 +14,7 @@ import (
 	"hubbub/api/grants"
 	"hubbub/api/identity"
 	"hubbub/api/module"
+	"hubbub/api/wire"
 	"hubbub/internal/policy"
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
@@ -60,6 +61,12 @@ type Config struct {
 	ExcludesModerators func(room string) bool
 	// IsReplaced reports whether another user has created a room of this name since a time. It must not block.
 	IsReplaced func(room, user string, since time.Time) bool
+	// KeepInvitations gives a new account the rooms that it was invited to as a guest.
+	KeepInvitations func(ctx context.Context, who identity.User) error
+	// WouldAdd reports whether Invited would give a user access to a room, and WasRemovedAfter whether they have lost
+	// theirs after a time. Neither blocks.
+	WouldAdd        func(user, room string) bool
+	WasRemovedAfter func(user, room string, t time.Time) bool
 	// Invited, if not nil, is called for an account created through an invitation to rooms.
 	Invited func(ctx context.Context, who identity.User, rooms []string) error
 	// Created is called with a new account. It must not block.
@@ -109,7 +116,10 @@ func (s *Service) Module() module.Module {
 		accounthttp.JSON[accounthttp.None]("/v1/account/sign_out", policy.Discover, s.signOut),
 	}
 	return module.Module{
-		Topic:  "Accounts",
+		Topic: "Accounts",
+		Methods: []caller.Method{
+			caller.Serve[acceptLinkResult]("accept_link", policy.UseAccount, s.acceptLink, wire.UsesDatabase),
+		},
 		Routes: accounthttp.Specs(routes),
 		Mount:  func(mux *caller.Mux) { s.cfg.Mount(mux, routes...) },
 	}

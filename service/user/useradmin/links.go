@@ -46,7 +46,7 @@ type linkObject struct {
 	Link string `json:"link,omitempty"`
 	// For an invitation: whose rights it has now, how it was used, and whether it is suspended.
 	Grant *grants.Object `json:"grant,omitempty"`
-	// A higher rank has created it, so the caller cannot revoke it.
+	// Never set: every moderator can revoke every link.
 	Locked bool `json:"locked,omitempty"`
 }
 
@@ -64,7 +64,7 @@ func (s *Service) linksOnWire(c caller.Caller, links []accountdb.Link, invitatio
 			l.Issuer.User,
 			"",
 			nil,
-			s.mayRemove(c, l) != nil,
+			false,
 		}
 		if at := slices.IndexFunc(invitations, func(g grants.Grant) bool { return g.ID == l.ID }); at >= 0 {
 			all[i].Grant = &s.cfg.Grants.Describe(invitations[at : at+1])[0]
@@ -222,28 +222,14 @@ func (s *Service) links(ctx context.Context, c caller.Caller, _ struct{}) (calle
 	}), nil
 }
 
-func (s *Service) mayRemove(c caller.Caller, l accountdb.Link) error {
-	return c.May(policy.ManageAccounts, caller.Target{DecidedBy: s.cfg.Accounts.RankOf(l.Issuer.User)})
-}
-
 type removeLinkParams struct {
 	// The link ID.
 	Link string `json:"link"`
 }
 
-// removeLink revokes a link. Requires an API key, or the moderator or owner role. A moderator cannot revoke an
-// owner's link.
+// removeLink revokes a link. Requires an API key, or the moderator or owner role.
 func (s *Service) removeLink(ctx context.Context, c caller.Caller, in removeLinkParams) (caller.Continuation, error) {
 	return s.cfg.Accounts.Confirmed(ctx, c, policy.ManageAccounts, func(ctx context.Context) (any, error) {
-		all, err := s.store.Links(ctx, time.Now())
-		if err != nil {
-			return nil, err
-		}
-		if i := slices.IndexFunc(all, func(l accountdb.Link) bool { return l.ID == in.Link }); i >= 0 {
-			if err := s.mayRemove(c, all[i]); err != nil {
-				return nil, err
-			}
-		}
 		if err := s.store.RemoveLink(ctx, in.Link); err != nil {
 			return nil, err
 		}

@@ -3,6 +3,7 @@ package call
 import (
 	"context"
 	"errors"
+	"time"
 
 	"hubbub/api/caller"
 	"hubbub/api/identity"
@@ -39,6 +40,16 @@ func (rs *Rings) privateCall(ctx context.Context, name string) (_ Call, is bool,
 	return c, err == nil && !c.Grown, asError(err)
 }
 
+// HasGrown reports whether a room is that of a call between two users which has become a group call. It is true if that
+// cannot be found out.
+func (rs *Rings) HasGrown(ctx context.Context, name string) bool {
+	if _, isOfGroupChat := room.GroupChatOf(name); isOfGroupChat || !room.IsCall(name) {
+		return false
+	}
+	_, isPrivate, _ := rs.privateCall(ctx, name)
+	return !isPrivate
+}
+
 // proposeIfPrivate replaces a ring into a call between two users with a proposal to the other party.
 func (rs *Rings) proposeIfPrivate(
 	ctx context.Context, from caller.Viewer, ring Call, invitee calleeInfo,
@@ -60,6 +71,10 @@ func (rs *Rings) proposeIfPrivate(
 	party, err := rs.ringing.reach(ctx, other)
 	if err != nil || !party.connected {
 		return ring, invitee, wire.Conflict("the other party is not connected")
+	}
+	rs.pairs.Refund([2]string{ring.From, ring.To}, 1) // the ring that follows counts
+	if wait := rs.pairs.Admit(time.Now(), [2]string{ring.From, other}); wait > 0 {
+		return ring, invitee, wire.RateLimited(wait)
 	}
 	about := *ring.Invitation
 	about.Adds = &identity.User{ID: ring.To, Name: invitee.name}

@@ -41,6 +41,8 @@ type reachRequest struct {
 	// Room and Except ask for Seated.
 	Room   string `json:"room,omitempty"`
 	Except string `json:"except,omitempty"`
+	// Holder is a lineage that counts as Seated wherever it is, if it is exclusive.
+	Holder string `json:"holder,omitempty"`
 	// Call asks for that call's state.
 	Call string `json:"call,omitempty"`
 }

@@ -20,8 +20,8 @@ func (cs *Calls) objectFor(to *online.Client, c Call) Object {
 }
 
 // Admit returns an error unless a session may join a call's room. The session that placed or answered the call may.
-// Another one of that user needs takeOver, unless the call is being handed to it: it has connected since then,
-// and the user is not in the room.
+// Another one of that user needs takeOver while the user is in the room. So does one that was connected before then, if
+// either session is exclusive: it may be an idle tab.
 func (cs *Calls) Admit(ctx context.Context, who *online.Client, room string, takeOver bool) error {
 	c, err := cs.find(ctx, callOf(room))
 	switch {
@@ -40,7 +40,11 @@ func (cs *Calls) Admit(ctx context.Context, who *online.Client, room string, tak
 		return nil
 	}
 	other := reachRequest{User: who.User, Room: room, Except: who.Lineage}
-	refused := cs.table.isBystander(c.ID, who.Lineage) || cs.isSeated(other)
+	isBystander := cs.table.isBystander(c.ID, who.Lineage)
+	if isBystander {
+		other.Holder = c.ownerFor(who.User)
+	}
+	refused := isBystander && who.Exclusive || cs.isSeated(other)
 	if !refused {
 		_, refused = cs.findUser(ctx, other, func(r reachResponse) bool { return r.Seated })
 	}
@@ -55,7 +59,8 @@ func (cs *Calls) Admit(ctx context.Context, who *online.Client, room string, tak
 // isSeated computes [reachResponse.Seated] for this node.
 func (cs *Calls) isSeated(req reachRequest) bool {
 	return req.Room != "" && slices.ContainsFunc(cs.Hub.Of(req.User), func(c *online.Client) bool {
-		return c.Lineage != req.Except && c.Seat.Room() == req.Room
+		isExclusiveHolder := c.Exclusive && c.Lineage == req.Holder
+		return isExclusiveHolder || c.Lineage != req.Except && c.Seat.Room() == req.Room
 	})
 }
 

@@ -1,7 +1,9 @@
 package roomcatalog
 
 import (
+	"cmp"
 	"net/netip"
+	"time"
 
 	"hubbub/api/caller"
 	"hubbub/api/grants"
@@ -51,11 +53,17 @@ func levelOfEnter(enter string) policy.Level {
 }
 
 func (e *entry) isNamedBy(claims identity.Grants) bool {
-	if claims.ID == "" || e.cfg == nil {
-		return claims.Names(e.Name, e.CreatedAt)
+	switch {
+	case claims.NotPrivate && e.Enter == EnterInvited:
+		return false
+	case claims.ID == "" || e.cfg == nil:
+		return claims.Names(e.Name, e.invitationsSince())
 	}
-	return e.cfg.Grants.Opens(claims, e.Name, e.CreatedAt)
+	return e.cfg.Grants.Opens(claims, e.Name, e.invitationsSince())
 }
+
+// invitationsSince returns the time before which an invitation was for another room of this name.
+func (e *entry) invitationsSince() time.Time { return cmp.Or(e.LinksSince, e.CreatedAt) }
 
 func (e *entry) hasRevoked(who identity.Identity) bool {
 	return who.Grants.ID != "" && who.Grants.Room == e.Name && e.cfg != nil &&

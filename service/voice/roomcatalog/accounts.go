@@ -26,7 +26,7 @@ func (r *Editor) Invite(ctx context.Context, who identity.User, names []string, 
 		return nil
 	}
 	target := person.Person{ID: who.ID, Name: who.Name}
-	return r.write(ctx, func(q storage.Querier) error {
+	err := r.write(ctx, func(q storage.Querier) error {
 		for _, e := range open {
 			visit := e.people[who.ID] // a role from an earlier visit stays, and so does a demotion
 			role := cmp.Or(room.Role(visit.Role), room.Speaker)
@@ -55,6 +55,13 @@ func (r *Editor) Invite(ctx context.Context, who identity.User, names []string, 
 		}
 		return nil
 	})
+	if err != nil {
+		return err
+	}
+	for _, e := range open {
+		r.announceMember(ctx, e, identity.Identity{User: who}, who.ID)
+	}
+	return nil
 }
 
 // isOpenTo reports whether an invitation would give a user access that they lack.

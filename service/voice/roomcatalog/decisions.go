@@ -193,11 +193,14 @@ func (r *Decisions) Moderated(
 		a.record.Detail = string(o.Role)
 	}
 	r.enqueue(a)
+	if o.Action == room.Ban {
+		r.cfg.Tasks.Go(func() { r.announceMember(r.ctx, e, by, target.User) })
+	}
 }
 
-// Purged records in a persistent room's audit log that a user's recent messages were deleted there. It does not block
+// purged records in a persistent room's audit log that a user's recent messages were deleted there. It does not block
 // on the database.
-func (r *Decisions) Purged(name string, by identity.Identity, user string) {
+func (r *Decisions) purged(name string, by identity.Identity, user string) {
 	if e := r.current.Load().byName[name]; e != nil {
 		r.enqueue(auditEntry{room: e.Key, record: roomdb.AuditRecord{
 			By: caller.PersonOf(by), Action: "purge", Target: &person.Person{ID: user}, At: nowMillis(),

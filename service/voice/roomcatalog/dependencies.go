@@ -18,6 +18,8 @@ type Occupancy interface {
 	Roster(ctx context.Context, name string) ([]live.User, bool, error)
 	// Encrypted reports whether a room is end-to-end encrypted.
 	Encrypted(ctx context.Context, name string) bool
+	// CreatedAt returns when an occupied room opened, in Unix milliseconds, or 0.
+	CreatedAt(ctx context.Context, name string) int64
 	// Limit returns the server-wide participant limit per room; 0 means unlimited. It does not block.
 	Limit() int
 }

@@ -8,8 +8,12 @@ func (r *Catalog) IsPersistent(name string) bool {
 	return persistent
 }
 
-// CreatedAt returns when a persistent room was created, or false for an ephemeral room. It does not block.
-func (r *Catalog) CreatedAt(name string) (time.Time, bool) {
-	found, persistent := r.Find(name)
-	return found.CreatedAt, persistent
+// InvitationsSince returns the time before which an invitation was for another room of a persistent room's name, or
+// false for an ephemeral room. It does not block.
+func (r *Catalog) InvitationsSince(name string) (time.Time, bool) {
+	e := r.current.Load().byName[name]
+	if e == nil {
+		return time.Time{}, false
+	}
+	return e.invitationsSince(), true
 }

@@ -62,14 +62,17 @@ func (r *Catalog) attachGroups(n *catalogBuilder) {
 }
 
 // holdersOf returns the members of a group who get its role. Nobody makes themselves a host, as that would outlast the
-// rights that they did it with, and a group does not bring back those who have left a private room.
+// rights that they did it with, unless they have traded a host role of their own for it. A group does not bring back
+// those who have left a private room.
 func (e *entry) holdersOf(g groupRole) []string {
 	without := func(user string) {
 		if i, is := slices.BinarySearch(g.members, user); is {
 			g.members = slices.Concat(g.members[:i], g.members[i+1:])
 		}
 	}
-	without(g.issuer)
+	if !e.people[g.issuer].HasSteppedDown() {
+		without(g.issuer)
+	}
 	for user, d := range e.people {
 		if d.HasLeft() && e.Enter == EnterInvited {
 			without(user)
@@ -142,12 +145,17 @@ func (r *Editor) setRoomGroup(ctx context.Context, c caller.Caller, in roomGroup
 	grant := records.Record{Kind: groups.KindRoomRole, Owner: recordOwner(e.Key), Subject: in.Group}
 	if in.Role != nil {
 		grant.Value = *in.Role
+		if err := c.May(policy.Write, caller.Target{}); err != nil {
+			return nil, err
+		}
 	}
 	changes := append(r.groupIssuerChanges(grant, c.User.ID, c.RankIn(in.Room)), grant)
 	return func() (any, error) {
+		_, had := r.cfg.Records.Get(grant.Kind, grant.Owner, grant.Subject)
 		if err := r.cfg.Records.WriteShared(ctx, c.Writer(), changes...); err != nil {
 			return nil, err
 		}
+		r.announceGroup(ctx, e, c.Identity, name, had, in.Role != nil)
 		detail := cmp.Or(grant.Value, "none") + ": " + name
 		r.enqueue(
 			auditEntry{

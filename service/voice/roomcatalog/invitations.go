@@ -2,6 +2,7 @@ package roomcatalog
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"hubbub/api/grants"
@@ -63,11 +64,11 @@ func (e *entry) wasRemovedSince(user string, invitation identity.Grants) bool {
 	return found && d.Role == "" && d.At.UnixMilli() > invitation.Issued
 }
 
-// Redeem is [Editor.Invite] for a verified invitation. It does nothing for a user whose role was revoked after the
-// invitation's issue time, or at all if it has none.
+// Redeem is [Editor.Invite] for a verified invitation. It does nothing if that is for an earlier room of the name, nor
+// for a user whose role was revoked after the invitation's issue time, or at all if it has none.
 func (r *Editor) Redeem(ctx context.Context, who identity.User, invitation identity.Grants) (added bool, _ error) {
 	e := r.current.Load().byName[invitation.Room]
-	if e == nil || !e.isOpenTo(who.ID) || e.wasRemovedSince(who.ID, invitation) {
+	if e == nil || !e.isNamedBy(invitation) || !e.isOpenTo(who.ID) || e.wasRemovedSince(who.ID, invitation) {
 		return false, nil
 	}
 	err := r.Invite(
@@ -77,4 +78,28 @@ func (r *Editor) Redeem(ctx context.Context, who identity.User, invitation ident
 		r.cfg.Grants.IssuerOf(grants.OfInvitation(invitation, time.Time{})).User,
 	)
 	return err == nil, err
+}
+
+// KeepInvitations redeems the working invitations that a guest has come by, who has just got an account.
+func (r *Editor) KeepInvitations(ctx context.Context, who identity.User) error {
+	used, err := r.cfg.Grants.InvitationsUsedBy(ctx, who.ID)
+	for _, g := range used {
+		claims := g.Claims()
+		claims.By = g.Issuer
+		_, failure := r.Redeem(ctx, who, claims)
+		err = errors.Join(err, failure)
+	}
+	return err
+}
+
+// WouldAdd reports whether [Editor.Invite] would give a user access that they lack. It does not block.
+func (r *Catalog) WouldAdd(user, name string) bool {
+	e := r.current.Load().byName[name]
+	return e != nil && e.Enter == EnterInvited && e.isOpenTo(user)
+}
+
+// WasRemovedAfter reports whether a user has left a room or lost their role in it after a time. It does not block.
+func (r *Catalog) WasRemovedAfter(user, name string, t time.Time) bool {
+	e := r.current.Load().byName[name]
+	return e != nil && e.wasRemovedSince(user, identity.Grants{Issued: t.UnixMilli()})
 }

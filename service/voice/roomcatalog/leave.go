@@ -45,9 +45,13 @@ func (r *Editor) leaveRoom(ctx context.Context, c caller.Caller, in leaveRoomPar
 			}
 			return roomdb.AppendLog(ctx, q, e.Key, roomdb.AuditRecord{By: self, Action: "leave", At: left.At})
 		})
-		if err == nil && own.Role == roleHost {
+		if err != nil {
+			return nil, err
+		}
+		if own.Role == roleHost {
 			r.applyLive(ctx, e.Name, decisionOf(e.Key, self, left, user))
 		}
-		return struct{}{}, err
+		r.announceMember(ctx, e, c.Identity, user)
+		return struct{}{}, nil
 	}, nil
 }

@@ -40,6 +40,12 @@ func (r *Catalog) EachMember(name string, f func(user, role, by, group string)) 
 	}
 }
 
+// IsHeldOut reports whether a user's role gives no access while whoever gave it is banned. It does not block.
+func (r *Catalog) IsHeldOut(name, user string) bool {
+	e := r.current.Load().byName[name]
+	return e != nil && e.bannedSponsors(user) != nil
+}
+
 // admitsBy reports whether a stored role can give access to a private room. One that was given during a visit does only
 // for a host.
 func admitsBy(d roomdb.Decision) bool { return !d.VisitOnly || d.Role == roleHost }

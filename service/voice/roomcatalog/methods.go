@@ -1,23 +1,19 @@
 package roomcatalog
 
 import (
-	"cmp"
 	"context"
 	"errors"
 
 	"hubbub/api/caller"
 	"hubbub/api/grants"
-	"hubbub/api/identity"
 	"hubbub/api/mirror"
 	"hubbub/api/wire"
 	"hubbub/internal/policy"
 	"hubbub/internal/quota"
 	"hubbub/internal/storage"
-	"hubbub/internal/storage/person"
 	"hubbub/room"
 	"hubbub/room/live"
 	"hubbub/service/voice/roomcatalog/roomdb"
-	"hubbub/service/voice/voicewhisper"
 )
 
 const (
@@ -34,188 +30,6 @@ type Editor struct {
 	*Decisions
 
 	mirror *mirror.Mirror
-}
-
-type roomResult struct {
-	Room roomObject `json:"room"`
-}
-
-type makeRoomParams struct {
-	// The room's identifier in URLs.
-	Name string `json:"name"`
-	// Other hosts cannot ban or demote the caller. Server moderators can.
-	ProtectCreator bool `json:"protectCreator,omitempty"`
-	settingsParams
-}
-
-// createRoom creates a persistent room. It requires an account or access token. An occupied ephemeral room can be made
-// persistent by one of its hosts.
-func (r *Editor) createRoom(ctx context.Context, c caller.Caller, in makeRoomParams) (caller.Continuation, error) {
-	name := in.Name
-	settings, err := r.apply(
-		in.settingsParams,
-		name,
-		roomdb.Settings{
-			Enter:  EnterLink,
-			Speak:  SpeakAll,
-			Keep:   -1,
-			Asides: voicewhisper.Hidden,
-			Sounds: Everyone,
-			Record: Hosts,
-
-			ProtectCreator: in.ProtectCreator,
-		},
-	)
-	if err != nil {
-		return nil, err
-	}
-	if err := identity.CheckIdentifier("name", name); err != nil {
-		return nil, err
-	}
-	switch {
-	case r.cfg.Storage == nil:
-		return nil, wire.Unavailable("persistent rooms require a database")
-	case room.IsCall(name):
-		return nil, wire.Invalid("this room name is reserved for calls")
-	case !c.Grants.MayEnter(name):
-		return nil, wire.Forbidden("token is not valid for this room")
-	case r.current.Load().byName[name] != nil: // before takeOver, whose error says whether it is occupied
-		return nil, errExists
-	}
-	if err := r.charge(c.QuotaKey); err != nil {
-		return nil, err
-	}
-	if err := r.resolveCategory(c, name, &settings.Category); err != nil {
-		return nil, err
-	}
-	return func() (any, error) {
-		earlier, err := r.takeOver(ctx, c, name)
-		if err != nil {
-			return nil, err
-		}
-		e, err := r.create(ctx, c, name, settings, earlier)
-		if err != nil {
-			return nil, err
-		}
-		return roomResult{roomOnWire(e, e.role(c.User.ID))}, nil
-	}, nil
-}
-
-var errExists = wire.Conflict("a persistent room of that name already exists")
-
-// takeOver checks that the caller may make a room persistent, and returns its current moderation state. An occupied
-// room requires one of its hosts.
-func (r *Editor) takeOver(ctx context.Context, c caller.Caller, name string) (earlier room.Rules, err error) {
-	if r.cfg.Occupancy.Encrypted(ctx, name) {
-		return room.Rules{}, caller.NeedsPlaintext("storing the room")
-	}
-	if c.Seat.Room() == name {
-		// The caller becomes its stored host.
-		if err := c.May(policy.Promote, caller.Target{}); err != nil {
-			return room.Rules{}, err
-		}
-		return c.Seat.Rules()
-	}
-	people, _, err := r.cfg.Occupancy.Roster(ctx, name)
-	if err != nil {
-		return room.Rules{}, err
-	}
-	if len(people) > 0 && !c.Grants.Admin {
-		return room.Rules{}, wire.Forbidden("room is occupied: only a host in it can make it persistent")
-	}
-	return room.Rules{}, nil
-}
-
-func (r *Editor) create(
-	ctx context.Context, c caller.Caller, name string, s roomdb.Settings, earlier room.Rules,
-) (*entry, error) {
-	if !r.hasQuota(c.QuotaKey, maxRooms, func(*entry) int { return 1 }) {
-		return nil, wire.Unavailable("persistent room quota exceeded")
-	}
-	if s.Quality == 0 {
-		s.Quality = earlier.Quality
-	}
-	s.Language = cmp.Or(s.Language, earlier.Speech.Language)
-	s.Vocabulary = cmp.Or(s.Vocabulary, earlier.Speech.Vocabulary)
-	made := roomdb.Room{
-		Settings:   s,
-		Name:       name,
-		CreatedAt:  nowMillis(),
-		Locked:     earlier.Locked,
-		LockedAt:   earlier.LockedAt,
-		Inviting:   earlier.Inviting,
-		InvitingAt: earlier.InvitingAt,
-	}
-	if c.QuotaKey.Network.IsValid() {
-		made.Network = c.QuotaKey.Network.String()
-	}
-	hadInvitations := c.Seat.Room() == name && levelOfEnter(s.Enter) == policy.Everyone
-	var key int64
-	err := r.cfg.Storage.Write(ctx, func(q storage.Querier) (err error) {
-		if key, err = roomdb.Create(ctx, q, made, caller.PersonOf(c.Identity)); err != nil {
-			return err
-		}
-		if hadInvitations {
-			if err := grants.MarkUnlisted(ctx, q, name); err != nil {
-				return err
-			}
-		}
-		for _, about := range imported(earlier) {
-			if err := roomdb.Decide(
-				ctx, q, key, person.Person{ID: about.User}, about.RoleOverride, caller.PersonOf(c.Identity),
-			); err != nil {
-				return err
-			}
-		}
-		return roomdb.AppendLog(ctx, q, key,
-			roomdb.AuditRecord{By: caller.PersonOf(c.Identity), Action: "make", At: made.CreatedAt})
-	})
-	if errors.Is(err, roomdb.ErrExists) {
-		return nil, errExists
-	}
-	if err != nil {
-		return nil, err
-	}
-	if err := r.importServerMutes(ctx, name, key, c.Writer(), earlier.Mutes); err != nil {
-		r.log.Warn("failed to store server mutes, they last until the room is empty", "room", name, "err", err)
-	}
-	r.log.Info("persistent room created", "room", name, "by", c.User.ID)
-	if err := r.mirror.Publish(ctx); err != nil {
-		return nil, err
-	}
-	return r.require(name)
-}
-
-// importedDecision is a decision from when the room was ephemeral.
-type importedDecision struct {
-	User string
-	roomdb.RoleOverride
-}
-
-// imported returns the decisions that still matter once the room is empty.
-func imported(earlier room.Rules) []importedDecision {
-	const upper = 500 // the newest, in one transaction
-	var found []importedDecision
-	for _, d := range earlier.Decisions {
-		role := map[room.ModerationState]string{room.StateBanned: roleBanned, room.StateListenOnly: roleListener}[d.State]
-		if d.User == "" || role == "" {
-			continue
-		}
-		found = append(
-			found,
-			importedDecision{
-				d.User,
-				roomdb.RoleOverride{
-					Role:      role,
-					At:        d.Time,
-					Network:   earlier.OriginWith(d),
-					Rank:      d.Rank,
-					VisitOnly: true,
-				},
-			},
-		)
-	}
-	return found[max(0, len(found)-upper):]
 }
 
 // hasQuota reports whether one more item fits. A network and a user may each hold as much as remains free (see package
@@ -251,6 +65,21 @@ type changeRoomParams struct {
 	KeepGrants []string `json:"keepGrants,omitempty"`
 }
 
+type changeRoomResult struct {
+	Room roomObject `json:"room"`
+	// What a narrower `enter` has revoked or, for a PIN, replaced. A sign-up link has only lost this room.
+	Ended []grants.Object `json:"ended,omitempty"`
+	// It has revoked all invitations that were not kept, also those that `ended` cannot list.
+	EndedInvitations bool `json:"endedInvitations,omitempty"`
+}
+
+// publishes reports whether a change puts its author's words before others, or before more people.
+func (in settingsParams) publishes(e *entry) bool {
+	opens := in.Enter != nil && levelOfEnter(*in.Enter) < levelOfEnter(e.Enter)
+	differs := func(wanted *string, now string) bool { return wanted != nil && *wanted != now }
+	return opens || differs(in.Title, e.Title) || differs(in.Topic, e.Topic) || differs(in.Category, e.Category)
+}
+
 // changeRoom changes a persistent room's settings. It is for the room's hosts and server moderators. A narrower `enter`
 // revokes the room's invitations and its listen link, and `invited` also takes the room out of sign-up links.
 func (r *Editor) changeRoom(ctx context.Context, c caller.Caller, in changeRoomParams) (caller.Continuation, error) {
@@ -262,6 +91,11 @@ func (r *Editor) changeRoom(ctx context.Context, c caller.Caller, in changeRoomP
 	if _, err := r.apply(in.settingsParams, name, e.Settings); err != nil {
 		return nil, err
 	}
+	if in.publishes(e) {
+		if err := c.May(policy.Write, caller.Target{}); err != nil {
+			return nil, err
+		}
+	}
 	if err := r.charge(c.QuotaKey); err != nil {
 		return nil, err
 	}
@@ -269,10 +103,13 @@ func (r *Editor) changeRoom(ctx context.Context, c caller.Caller, in changeRoomP
 		return nil, err
 	}
 	return func() (any, error) {
+		var result changeRoomResult
 		if in.Enter != nil && levelOfEnter(*in.Enter) > levelOfEnter(e.Enter) {
-			if err := r.cfg.Grants.Narrow(ctx, name, *in.Enter == EnterMembers, in.KeepGrants); err != nil {
+			ended, err := r.cfg.Grants.Narrow(ctx, name, *in.Enter == EnterMembers, in.KeepGrants)
+			if err != nil {
 				return nil, err
 			}
+			result.Ended, result.EndedInvitations = ended, true
 		}
 		if err := r.write(ctx, func(q storage.Querier) error {
 			before, err := roomdb.Current(ctx, q, e.Key)
@@ -306,7 +143,9 @@ func (r *Editor) changeRoom(ctx context.Context, c caller.Caller, in changeRoomP
 		if err != nil {
 			return nil, err
 		}
-		return roomResult{roomOnWire(updated, updated.role(c.User.ID))}, nil
+		r.announceSettings(ctx, c.Identity, e, updated)
+		result.Room = roomOnWire(updated, updated.role(c.User.ID))
+		return result, nil
 	}, nil
 }
 
@@ -353,7 +192,7 @@ func (r *Editor) removeRoom(ctx context.Context, c caller.Caller, in removeRoomP
 		); err != nil {
 			return nil, err
 		}
-		r.cfg.Sweep()
+		r.cfg.Modules().Removed(ctx, name)
 		r.log.Info("persistent room removed", "room", name, "by", c.User.ID)
 		return struct{}{}, r.removeRecords(ctx, e.Key)
 	}, nil

@@ -13,8 +13,8 @@ func (r *Editor) Module() module.Module {
 	return module.Module{
 		Topic: "Persistent rooms",
 		Methods: []caller.Method{
-			caller.Serve[roomResult]("make_room", policy.CreateRoom, r.createRoom, wire.UsesDatabase),
-			caller.Serve[roomResult]("change_room", policy.ManageRoom, r.changeRoom, wire.UsesDatabase),
+			caller.Serve[makeRoomResult]("make_room", policy.CreateRoom, r.createRoom, wire.UsesDatabase),
+			caller.Serve[changeRoomResult]("change_room", policy.ManageRoom, r.changeRoom, wire.UsesDatabase),
 			caller.Serve[struct{}]("remove_room", policy.RemoveRoom, r.removeRoom, wire.UsesDatabase),
 			caller.Serve[roomPeopleResult]("room_people", policy.ManageRoom, r.roomPeople, wire.UsesDatabase),
 			caller.Serve[struct{}]("set_room_role", policy.ManageRoom, r.setRoomRole, wire.UsesDatabase),
@@ -25,6 +25,7 @@ func (r *Editor) Module() module.Module {
 		},
 		Notifications: []wire.NotificationSpec{noticeRooms.Spec(), noticeSettings.Spec()},
 		Hooks:         module.Hooks{Joined: r.sendSettings},
+		Rooms:         module.RoomHooks{Purged: r.purged},
 		UserData:      []userdata.Provider{{Name: "rooms", Export: r.Export, Erase: r.EraseUser}},
 	}
 }

@@ -47,8 +47,10 @@ func (r *Catalog) Level(setting policy.Setting, name string) policy.Level {
 // ExcludesModerators reports whether server moderators have no rank in a room. It does not block.
 func (r *Catalog) ExcludesModerators(name string) bool {
 	e := r.current.Load().byName[name]
-	return e != nil && e.ExcludeModerators && e.Enter == EnterInvited
+	return e != nil && e.excludesModerators()
 }
+
+func (e *entry) excludesModerators() bool { return e.ExcludeModerators && e.Enter == EnterInvited }
 
 // Standing returns what a user is in a room by their token and its stored rules. It does not block.
 func (r *Catalog) Standing(name string, v Viewer) access.Standing {
@@ -68,6 +70,8 @@ func (r *Catalog) Standing(name string, v Viewer) access.Standing {
 	}
 	standing.Excluded = e.excludes(v.Identity) || e.isOrphan(v.Identity)
 	standing.ExcludesModerators = r.ExcludesModerators(name)
+	own, hasOwn := e.people[v.User.ID]
+	standing.KeptLinks, standing.Demoted = !e.LinksSince.IsZero(), hasOwn && own.Role != roleHost
 	standing.Capped = r.isSuspended(e, v.User.ID)
 	if e.bans(v.Identity, v.Network) {
 		standing.BannedBy = e.people[v.User.ID].Rank

@@ -149,7 +149,7 @@ func (r *Editor) setRoomRole(ctx context.Context, c caller.Caller, in roomRolePa
 		if err := r.checkRanks(ctx, c, name, user, before, role, decidedBy); err != nil {
 			return nil, err
 		}
-		if err := cmp.Or(r.CheckAmongHosts(c, name, user, role), e.checkBlocks(c, user, before, role)); err != nil {
+		if err := cmp.Or(r.CheckAmongHosts(c, name, user, role), e.checkReach(c, user, before, role)); err != nil {
 			return nil, err
 		}
 		target, network := person.Person{ID: user, Guest: e.people[user].Guest}, e.people[user].Network
@@ -165,6 +165,8 @@ func (r *Editor) setRoomRole(ctx context.Context, c caller.Caller, in roomRolePa
 		}
 		if user != c.User.ID {
 			override.Rank = e.rankAfter(user, before, role, rank)
+		} else if role == "" && e.people[user].Role == roleHost && !r.isSuspended(e, user) {
+			override.Rank = policy.RoomHost // see roomdb.Decision.HasSteppedDown
 		}
 		if target.Guest && role != "" { // a guest's ID changes with each visit
 			override.Network = network
@@ -204,6 +206,7 @@ func (r *Editor) setRoomRole(ctx context.Context, c caller.Caller, in roomRolePa
 		// The new decision also supersedes any earlier one about the user's network.
 		override.Network = network
 		r.applyLive(ctx, name, decisionOf(e.Key, target, override, c.User.ID))
+		r.announceMember(ctx, e, c.Identity, user)
 		return struct{}{}, nil
 	}, nil
 }
@@ -220,14 +223,21 @@ func (r *Editor) checkRanks(
 	return c.May(policy.Moderate, on)
 }
 
-// checkBlocks returns an error if a block stands between the caller and a user whom a role would add or promote. It
-// spares nobody a demotion or ban, and does not hinder those who act for the operator.
-func (e *entry) checkBlocks(c caller.Caller, user, before, role string) error {
+// checkReach returns an error if the caller may not reach a user whom a role would add or promote. It spares nobody a
+// demotion or ban, and does not hinder those who act for the operator.
+func (e *entry) checkReach(c caller.Caller, user, before, role string) error {
 	restricts := role == roleBanned || role == "" && !e.people[user].HasLeft() || before != "" && isAbove(before, role)
 	if restricts || c.ReachIn(e.Name) == policy.Owner {
 		return nil
 	}
-	return c.May(policy.AssignRoles, caller.Target{Room: e.Name, Recipient: user})
+	on := caller.Target{Room: e.Name, Recipient: user}
+	if before == "" { // they are new to a private room, whose members can write to them as in a group chat
+		on.Approach = policy.Adding
+		if err := c.May(policy.Write, caller.Target{}); err != nil {
+			return err
+		}
+	}
+	return c.May(policy.AssignRoles, on)
 }
 
 // decideEphemeral assigns or revokes a role in an ephemeral room.

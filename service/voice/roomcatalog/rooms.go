@@ -12,6 +12,7 @@ import (
 	"hubbub/api/access"
 	"hubbub/api/caller"
 	"hubbub/api/grants"
+	"hubbub/api/module"
 	"hubbub/api/records"
 	"hubbub/cluster/rpc"
 	"hubbub/internal/policy"
@@ -71,10 +72,12 @@ type Config struct {
 	// GuestNetwork reports whether a user is a guest, and their network if they are connected. It may wait briefly.
 	GuestNetwork func(ctx context.Context, user string) (network string, guest bool)
 	// Sweep is called when messages may have expired. It must not block.
-	Sweep  func()
-	Queues *behind.Set
-	Tasks  *task.Group
-	Log    *slog.Logger
+	Sweep func()
+	// Modules returns the server's modules. It is not called before the server has clients.
+	Modules func() module.List
+	Queues  *behind.Set
+	Tasks   *task.Group
+	Log     *slog.Logger
 }
 
 // Rooms are the parts of the feature.

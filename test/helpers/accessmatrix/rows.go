@@ -69,6 +69,7 @@ func Rows() []Row {
 		{Name: "GET /v1/door", Path: "/v1/door?room=VAULT", Want: anyone, Private: "bystander"},
 		{Name: "preview_room", Params: vault, Want: readers(403), Private: "bystander"},
 		{Name: "accept_invitation", Params: `{"token":"forged"}`, Want: accounts(401)},
+		{Name: "accept_link", Params: `{"link":"forged"}`, Want: accounts(404)},
 		{Name: "people", Params: `{"users":["BYSTANDER"]}`, Want: anyone},
 		{Name: "people", Params: `{"search":"by"}`, Want: outcomes{403}},
 

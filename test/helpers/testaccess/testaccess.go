@@ -12,6 +12,7 @@ import (
 func Guard(changes ...func(*access.Facts)) *access.Checker {
 	facts := access.Facts{
 		Timeout:         func(caller.Viewer) access.Timeout { return access.Timeout{} },
+		Refusals:        func(string) (_, _ bool) { return false, false },
 		HasBlocked:      func(_, _ string) bool { return false },
 		Room:            func(string, caller.Viewer) access.Standing { return access.Standing{Role: policy.Speaker} },
 		Level:           func(policy.Setting, string) policy.Level { return policy.Everyone },

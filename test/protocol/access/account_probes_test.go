@@ -8,6 +8,7 @@ func accountProbes() []probe {
 	return []probe{
 		{name: "account", right: ownAccount},
 		{name: "members", right: ownAccount},
+		{name: "accept_link", params: `"link":"forged"`, right: ownAccount, passes: 404},
 		{name: "GET /v1/notifications/users/{id}", path: "/v1/notifications/users/unknown", right: ownAccount},
 		{name: "GET /v1/account/export", right: ownAccount},
 		{name: "change_account", params: `"about":"$new"`, right: profile},

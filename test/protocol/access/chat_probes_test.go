@@ -64,7 +64,7 @@ func chatProbes() []probe {
 		{name: "remove_reactions", params: peersPost, right: overMessage},
 		{name: "delete", params: inRoom + `,"seq":$seq`, right: overMessage, before: peerPosts},
 		{
-			name: "delete", params: inRoom + `,"seq":$seq`, right: may(owners.or(backends), roomBan),
+			name: "delete", params: inRoom + `,"seq":$seq`, right: overMessage,
 			before: func(w *world) { w.values["seq"] = w.must(w.boss, "post", inRoom+`,"text":"rules"`).field("seq") },
 		},
 		{name: "purge_users", params: `"users":["third"],"room":"tea","since":$now`, right: moderating},

@@ -435,25 +435,31 @@ func TestErasedUsersInvitationStaysRevokedWhenTheyReturn(t *testing.T) {
 	})
 }
 
-func TestInvitationsAreBoundedExceptForBackends(t *testing.T) {
+func TestInvitationsBeyondTheLimitWorkUnlisted(t *testing.T) {
 	testDen(t, func(t *testing.T, d *den) {
 		for range 250 {
 			d.invite(d.host)
 		}
-		refused := d.host.call("invite", object{"room": tea})
-		require.Equal(t, 409, refused.Code)
-		require.Contains(t, refused.Message, "250 invitations")
+		isUnlisted := func() bool { return d.host.must("room_access", object{"room": tea}).field("unlisted") == "true" }
+		require.False(t, isUnlisted())
+		d.invite(d.host)
+		require.Len(t, d.host.accessPage().Grants, 250)
+		require.True(t, isUnlisted())
 		key, token := newKey(t, d.at), ""
 		for range 751 {
 			token, _ = d.invite(key)
 		}
 		require.Len(t, d.host.accessPage().Grants, 1000)
-		require.Equal(t, 409, d.boss.call("invite", object{"room": tea}).Code)
 		require.True(t, d.admits(token))
 
 		d.host.must("revoke_grants", object{"room": tea, "invitations": true})
 		require.False(t, d.admits(token))
-		d.invite(d.host)
+		require.False(t, isUnlisted())
+		for range 251 {
+			token, _ = d.invite(d.host)
+		}
+		require.True(t, isUnlisted(), "also after a revocation of all")
+		require.True(t, d.admits(token))
 	})
 }
 

@@ -71,7 +71,7 @@ func TestPurgeDeletesRecentMessagesInRooms(t *testing.T) {
 	})
 }
 
-func TestDeletingOthersMessagesRespectsRanksAndTimeouts(t *testing.T) {
+func TestHostsDeleteOthersMessagesUnlessTimedOut(t *testing.T) {
 	inprocess.Test(t, scenario.TokensOnly, func(t *testing.T, s *inprocess.Server) {
 		mod, host, ada := moderator(t, s.Endpoint, "mod"), s.Reader(t, "host"), s.Reader(t, "ada")
 		id := host.MustMakeRoom("tea", client.RoomSettings{}).Conversation
@@ -79,8 +79,8 @@ func TestDeletingOthersMessagesRespectsRanksAndTimeouts(t *testing.T) {
 			return map[string]any{"conversation": id, "seq": p.MustPost(id, "hi").Seq}
 		}
 		own, others, higher := from(host), from(ada), from(mod)
-		require.Equal(t, 403, host.ErrorCode("delete", higher))
-		require.Equal(t, 403, host.ErrorCode("remove_preview", higher))
+		host.MustCall("remove_preview", higher, nil)
+		host.MustCall("delete", higher, nil)
 		host.MustCall("delete", from(ada), nil)
 		mod.MustCall("delete", from(host), nil)
 

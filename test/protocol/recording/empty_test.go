@@ -43,10 +43,10 @@ func TestRecordingOutlastsABrieflyEmptyRoom(t *testing.T) {
 		for _, s := range []*inprocess.Server{b, a} {
 			wantRecorded(t, a, true)
 			wantRecorded(t, b, true)
-			bea := s.Member(t, "bea", nil).In(tea)
-			require.NotNil(t, bea.Joined.Room.Recording)
+			again := s.Member(t, "ada", nil).In(tea)
+			require.NotNil(t, again.Joined.Room.Recording)
 			time.Sleep(20 * time.Second)
-			bea.MustLeaveRoom()
+			again.MustLeaveRoom()
 			time.Sleep(5 * time.Second)
 		}
 		time.Sleep(time.Minute)
@@ -65,5 +65,15 @@ func TestRecordingOfAnEmptyRoomCanBeStopped(t *testing.T) {
 		b.Member(t, "ada", nil).MustCall("record", object{"room": tea, "recording": false}, nil)
 		require.Nil(t, b.Member(t, "bea", nil).In(tea).Joined.Room.Recording)
 		recordings.AwaitFile(host)
+	})
+}
+
+func TestRecordingEndsWhenSomebodyElseEntersTheEmptyRoom(t *testing.T) {
+	inprocess.TestPair(t, scenario.TokensAndGuests, func(t *testing.T, a, b *inprocess.Server) {
+		host := recordAndLeave(t, a)
+		require.Nil(t, b.Member(t, "bea", nil).In(tea).Joined.Room.Recording)
+		about := recordings.AwaitFile(host).Recording
+		require.Equal(t, "empty", about.End)
+		require.Less(t, int(about.Duration), 3000, "it ends when the last participant left")
 	})
 }

@@ -60,12 +60,12 @@ func TestModeratorsDoNotOverruleOwners(t *testing.T) {
 			{"change_bot", object{"user": helper, "token": "new"}},
 			{"change_bot", object{"user": bot, "token": "new"}},
 			{"remove_bot", object{"user": bot}},
-			{"remove_link", object{"link": link.ID}},
 			{"change_server", object{"roomCreation": "members"}},
 		} {
 			assert.Equal(t, 403, mod.ErrorCode(c.method, c.params), "%s %v", c.method, c.params)
 			assert.Zero(t, owner.ErrorCode(c.method, c.params), "%s %v", c.method, c.params)
 		}
+		mod.MustCall("remove_link", object{"link": link.ID}, nil) // a raid may be using it
 		for _, state := range []string{"disabled", "active"} {
 			mod.MustCall("change_person", object{"user": ben, "state": state}, nil)
 		}

@@ -47,7 +47,7 @@ func withBackendNode(t *testing.T, test func(t *testing.T, api, users *inprocess
 func TestBackendCallNeedsBothAnswers(t *testing.T) {
 	withBackendNode(t, func(t *testing.T, api, s *inprocess.Server) {
 		noCalls := testclient.Grants{"call": false, "contacts": []string{}}
-		ada, idle, bea := s.Member(t, "ada", noCalls), s.Member(t, "ada", noCalls), s.Member(t, "bea", nil)
+		ada, idle, bea := s.Member(t, "ada", noCalls), s.Exclusive(t, "ada", ""), s.Member(t, "bea", nil)
 		c := mustCreateCall(t, api, "ada", "bea")
 		require.Equal(t, []any{ada.Hello.User, bea.Hello.User, true}, []any{c.From, c.To, c.Backend})
 		incoming := c

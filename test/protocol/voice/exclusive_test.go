@@ -193,11 +193,11 @@ func TestIdleTabDoesNotKeepTheCallOfAClosedOne(t *testing.T) {
 
 func TestCallBelongsToSessionThatPlacedOrAnsweredIt(t *testing.T) {
 	inprocess.Test(t, scenario.TokensOnly, func(t *testing.T, s *inprocess.Server) {
-		ada, adaIdle := s.Member(t, "ada", nil), s.Member(t, "ada", nil)
-		bea, beaIdle := s.Member(t, "bea", nil), s.Member(t, "bea", nil)
+		ada, adaIdle := s.Exclusive(t, "ada", ""), s.Member(t, "ada", nil)
+		bea, beaIdle := s.Member(t, "bea", nil), s.Exclusive(t, "bea", "")
 		c := ada.MustRing("bea", "audio")
 		ada.Abort()
-		ada = scenario.Resume(s, ada)
+		ada = s.Exclusive(t, "ada", ada.Hello.Resume)
 		openedForCall := s.Member(t, "ada", nil)
 		bea.MustAccept(c.ID)
 		for p, elsewhere := range map[*person]bool{ada: false, bea: false, adaIdle: true, beaIdle: true} {

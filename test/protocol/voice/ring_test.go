@@ -264,6 +264,35 @@ func TestCallGrowsOnceTheOtherPartyAgrees(t *testing.T) {
 	})
 }
 
+func TestAddedUserDoesNotReadTheEarlierChatOfACall(t *testing.T) {
+	withTwoNodes(t, func(t *testing.T, a, b *inprocess.Server) {
+		ada, ben, cem := a.Member(t, "ada", nil), b.Member(t, "ben", nil), b.Member(t, "cem", nil)
+		texts := func(p *testclient.Person) (all []string) {
+			var history struct{ Messages []struct{ Text string } }
+			p.MustCall("history", object{}, &history)
+			for _, m := range history.Messages {
+				all = append(all, m.Text)
+			}
+			return all
+		}
+		c := inCall(ada, ben)
+		time.Sleep(time.Second)
+		ada.MustCall("chat", object{"text": "between us"}, nil)
+		proposal := mustRingInto(ada, "cem")
+		wantRing(ben, proposal.ID, "ringing")
+		ben.MustCall("approve_ring", object{"ring": proposal.ID}, nil)
+		time.Sleep(time.Second)
+		wantRing(cem, mustRingInto(ada, "cem").ID, "ringing")
+		cem.In(c.Room)
+		time.Sleep(time.Second)
+		ada.MustCall("chat", object{"text": "welcome"}, nil)
+		time.Sleep(time.Second)
+
+		require.Equal(t, []string{"welcome"}, texts(cem))
+		require.Equal(t, []string{"between us", "welcome"}, texts(ben))
+	})
+}
+
 func TestRecordSaysThatACallHasGrown(t *testing.T) {
 	inprocess.Test(t, scenario.TokensOnly, func(t *testing.T, s *inprocess.Server) {
 		ada, ben := s.Reader(t, "ada"), s.Reader(t, "ben")

@@ -103,8 +103,8 @@ func (t *transaction) prepare(ctx context.Context) (err error) {
 		senders = append(senders, a.draft.From)
 		ids[a.draft.Conversation] = true
 		mentioned = append(append(mentioned, a.draft.Mentions...), a.draft.Members...)
-		if a.draft.Removed != nil {
-			mentioned = append(mentioned, a.draft.Removed.ID)
+		if subject := subjectOf(a.draft.Removed, a.draft.Readers); subject != "" {
+			mentioned = append(mentioned, subject)
 		}
 	}
 	for _, m := range t.batch.readMarks {
@@ -202,7 +202,7 @@ func (t *transaction) assignSeq(a *PendingAppend) outcome {
 	post := Post{
 		Conversation: d.Conversation, From: d.From, Time: d.Time.Truncate(time.Millisecond), Kind: d.Kind, Text: d.Text,
 		Reply: d.Reply, Mentions: d.Mentions, Automatic: d.Automatic, Room: d.Room, Call: d.Call, Tag: d.Tag,
-		Members: d.Members, MentionNames: d.MentionNames, Removed: d.Removed,
+		Members: d.Members, MentionNames: d.MentionNames, Removed: d.Removed, Readers: d.Readers,
 	}
 	seq, ok := t.sent[a.nonce]
 	if ok && a.nonce != 0 {
@@ -277,8 +277,8 @@ func (t *transaction) addRows(a *PendingAppend, p Post, sender int64, kind Kind)
 	if kind == Room {
 		t.roomMentions = append(t.roomMentions, newFollowers(p, t.people, p.Seq-1)...)
 	}
-	if p.Removed != nil { // so that erasing that user finds the post
-		mentioned = append(mentioned, t.people[p.Removed.ID])
+	if key, named := t.people[subjectOf(p.Removed, p.Readers)]; named { // so that erasing that user finds the post
+		mentioned = append(mentioned, key)
 	}
 	t.entries = append(
 		t.entries,

@@ -113,6 +113,7 @@ type Post struct {
 	// Members are the users mentioned through a user group or Here. They are only indexed, so a loaded post has none.
 	Members   []string
 	Removed   *person.Person // the member whose removal from a group the post records
+	Readers   *Readers       // the change that a system message records
 	Automatic bool           // sent by a bot or integration
 	Reactions []Reaction
 	Room      string // the room that a whisper was sent from
@@ -124,6 +125,27 @@ type Post struct {
 	Tag       any       // Draft.Tag; set only for Config callbacks
 	// Spoken is the line of a recording's transcript that a search has found.
 	Spoken *filedb.Line
+}
+
+// Readers is a change of who can read a conversation. It is stored as JSON; see module.ReadersChange.
+type Readers struct {
+	Change string `json:"change"`
+	User   string `json:"user,omitempty"`
+	Name   string `json:"name,omitempty"` // of User
+	Group  string `json:"group,omitempty"`
+	Enter  string `json:"enter,omitempty"`
+	Keep   int    `json:"keep,omitempty"`
+}
+
+// subjectOf returns the ID of the user whom a system message names, or "". Erasing that user deletes the message.
+func subjectOf(removed *person.Person, readers *Readers) string {
+	switch {
+	case removed != nil:
+		return removed.ID
+	case readers != nil:
+		return readers.User
+	}
+	return ""
 }
 
 // searchText returns the indexed text: the body and file names.
@@ -203,6 +225,7 @@ type Draft struct {
 	Members      []string       // as in Post
 	Follow       bool           // the sender is an account that may have no read position in the room yet
 	Removed      *person.Person // as in Post
+	Readers      *Readers       // as in Post
 	Cooldown     Cooldown
 	Automatic    bool // sent by a bot or integration
 	Room         string

@@ -222,7 +222,7 @@ func (s *Store) eraseMentions(ctx context.Context, q storage.Querier, key int64,
 		return err
 	}
 	return s.reviseAll(ctx, q, hits, func(p *stored) error {
-		if p.Removed != nil { // it names the user
+		if subjectOf(p.Removed, p.Readers) != "" { // it names the user
 			if err := clearContent(ctx, q, p); err != nil {
 				return err
 			}

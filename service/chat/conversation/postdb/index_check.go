@@ -152,8 +152,8 @@ func entryOf(ctx context.Context, q storage.Querier, p *stored) (e entry, err er
 			return e, err
 		}
 	}
-	if p.Removed != nil { // so that erasing that user finds the post
-		key, found, err := person.Find(ctx, q, p.Removed.ID)
+	if subject := subjectOf(p.Removed, p.Readers); subject != "" { // so that erasing that user finds the post
+		key, found, err := person.Find(ctx, q, subject)
 		if err != nil {
 			return e, err
 		}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"time"
 
 	"hubbub/internal/storage"
@@ -96,4 +97,13 @@ func keepOut(ctx context.Context, q storage.Querier, id, key, removed, until int
 		(SELECT person FROM removed_members WHERE conversation = $1 ORDER BY removed DESC, at DESC, person LIMIT $2)`,
 		id, maxRemoved)
 	return err
+}
+
+// Acquaintances returns those of some users who are in a conversation with a user, or follow one of the same rooms.
+func (s *Store) Acquaintances(ctx context.Context, user string, among []string) ([]string, error) {
+	placeholders, args := storage.List(among)
+	return storage.All(ctx, s.cfg.DB, `SELECT other.id FROM people other WHERE other.id IN `+placeholders+` AND EXISTS (
+		SELECT 1 FROM people own CROSS JOIN members a CROSS JOIN members b
+		WHERE own.id = $`+strconv.Itoa(len(args)+1)+` AND a.person = own.key AND b.person = other.key AND b.conversation = a.conversation)`,
+		append(args, user), func(id *string) []any { return []any{id} })
 }

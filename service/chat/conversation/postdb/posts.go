@@ -27,6 +27,7 @@ type details struct {
 
 	Names   []MentionName   `json:"names,omitempty"`
 	Removed *removedDetails `json:"removed,omitempty"`
+	Readers *Readers        `json:"readers,omitempty"`
 
 	Files  []filedb.File `json:"files,omitempty"`
 	Link   *Link         `json:"link,omitempty"`
@@ -61,7 +62,7 @@ const (
 func detailsOf(p Post) string {
 	d := details{
 		Reply: p.Reply, Deleted: p.Deleted, Mentions: p.Mentions, Room: p.Room, Program: p.Automatic, Files: p.Files,
-		Link: p.Link, NoLink: p.NoLink, Names: p.MentionNames, Purged: p.Purged,
+		Link: p.Link, NoLink: p.NoLink, Names: p.MentionNames, Purged: p.Purged, Readers: p.Readers,
 	}
 	if !p.Pinned.IsZero() {
 		d.Pinned = p.Pinned.UnixMilli()
@@ -110,7 +111,7 @@ func (p *Post) setDetails(text string) error {
 		return fmt.Errorf("decode details of post %d in %s: %w", p.Seq, p.Conversation, err)
 	}
 	p.Reply, p.Deleted, p.Mentions, p.Room, p.Automatic = d.Reply, d.Deleted, d.Mentions, d.Room, d.Program
-	p.Files, p.MentionNames = d.Files, d.Names
+	p.Files, p.MentionNames, p.Readers = d.Files, d.Names, d.Readers
 	p.Link, p.NoLink, p.Purged = d.Link, d.NoLink, d.Purged
 	if d.Pinned != 0 {
 		p.Pinned = time.UnixMilli(d.Pinned)

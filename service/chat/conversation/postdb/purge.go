@@ -15,9 +15,10 @@ import (
 
 // Purge selects what some users have recently done.
 type Purge struct {
-	Users []string
-	Room  ID // 0: all rooms
-	Since time.Time
+	Users  []string
+	Room   ID   // 0: all rooms
+	Except []ID // rooms to leave out
+	Since  time.Time
 	// Thorough adds their reactions to older posts, and without Room their posts and reactions in groups.
 	Thorough bool
 	By       string // the moderator's user ID
@@ -59,9 +60,14 @@ func (s *Store) Purge(ctx context.Context, purge Purge, committed func([]Purged)
 	if purge.Thorough {
 		kinds, reactionsSince = `'room', 'group'`, time.UnixMilli(0)
 	}
+	spared := []string{"0"} // as literals, since there may be more than a query can have parameters
+	for _, id := range purge.Except {
+		spared = append(spared, strconv.FormatInt(int64(id), 10))
+	}
 	run := func(from string, since time.Time, change func(storage.Querier, []int64, []hit) ([]Purged, error)) error {
 		keys, hits, err := s.selectPurged(ctx, purge, since, `SELECT DISTINCT p.id, p.conversation, p.seq `+from+`
-			AND c.id = p.conversation AND c.kind IN (`+kinds+`) AND p.at >= :since AND :room IN (0, c.id) ORDER BY p.id DESC`)
+			AND c.id = p.conversation AND c.kind IN (`+kinds+`) AND p.at >= :since AND :room IN (0, c.id)
+			AND c.id NOT IN (`+strings.Join(spared, ",")+`) ORDER BY p.id DESC`)
 		if err != nil {
 			return err
 		}

@@ -23,7 +23,7 @@ func (s *Store) Edit(
 ) (p Post, newMentions []string, err error) {
 	err = s.cfg.DB.Write(ctx, func(q storage.Querier) (err error) {
 		p, err = s.revise(ctx, q, id, seq, func(p *stored) (changed bool, err error) {
-			if p.From.ID != by || p.Kind != KindText || p.Removed != nil {
+			if p.From.ID != by || p.Kind != KindText || p.Removed != nil || p.Readers != nil {
 				return false, ErrForbidden
 			}
 			if text == "" && len(p.Files) == 0 {
@@ -47,11 +47,12 @@ func (s *Store) Edit(
 	return p, newMentions, err
 }
 
-// Delete clears a post's content and keeps its sequence number. by must be the author unless moderator is true.
+// Delete clears a post's content and keeps its sequence number. by must be the author unless moderator is true. A
+// change of readers cannot be hidden by its author.
 func (s *Store) Delete(ctx context.Context, id ID, seq int, by string, moderator bool) (p Post, err error) {
 	return storage.WriteValue(ctx, s.cfg.DB, func(q storage.Querier) (Post, error) {
 		return s.revise(ctx, q, id, seq, func(p *stored) (changed bool, err error) {
-			if p.From.ID != by && !moderator {
+			if (p.From.ID != by || p.Readers != nil) && !moderator {
 				return false, ErrForbidden
 			}
 			if err := clearContent(ctx, q, p); err != nil {

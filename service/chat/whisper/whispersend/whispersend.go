@@ -91,7 +91,7 @@ func (m *methods) sendWhisper(ctx context.Context, c caller.Request, in whisperP
 	// background.
 	sent, err := m.whispers.Send(ctx, whisper.Whisper{
 		ID: whisper.ID(c.User.ID, to, nonce), From: c.User.ID, FromName: c.User.Name, To: to, Text: text,
-		Room: c.Seat.RoomWith(to), Time: c.Received, Network: c.Network,
+		Room: c.Seat.RoomWith(to), Time: c.Received, Network: c.Network, Refusable: true,
 	}, false, c.QuotaKey)
 	if err != nil {
 		c.Release()

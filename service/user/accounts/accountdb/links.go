@@ -179,6 +179,14 @@ func findLink(ctx context.Context, q storage.Querier, secret string, now time.Ti
 	)
 }
 
+// UseLink takes one use of a valid link, or returns ErrNotFound.
+func (s *Store) UseLink(ctx context.Context, secret string, now time.Time) error {
+	return wrap("use link", s.db.Write(ctx, func(q storage.Querier) error {
+		_, err := useLink(ctx, q, secret, now)
+		return err
+	}))
+}
+
 // useLink consumes one use and deletes the link after the last.
 func useLink(ctx context.Context, q storage.Querier, secret string, now time.Time) (Link, error) {
 	l, err := findLink(ctx, q, secret, now)

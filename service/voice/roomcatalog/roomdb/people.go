@@ -40,6 +40,11 @@ type Decision struct {
 // HasLeft reports whether the user has given up their access. They record that as a VisitOnly decision of their own.
 func (d Decision) HasLeft() bool { return d.VisitOnly && d.By == d.User }
 
+// HasSteppedDown reports whether the user has given up a host role, but not their access.
+func (d Decision) HasSteppedDown() bool {
+	return d.Role == "" && d.By == d.User && !d.VisitOnly && d.Rank == policy.RoomHost
+}
+
 func decisionsSince(ctx context.Context, q storage.Querier, after int64) ([]Decision, error) {
 	return storage.All(ctx, q, `
 		SELECT room, people.id, people.guest, role, network, at, coalesce(maker.id, ''), by_rank, visit_only

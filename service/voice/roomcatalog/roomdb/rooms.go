@@ -253,3 +253,8 @@ func asInteger(b bool) int {
 	}
 	return 0
 }
+
+// ConversationOf returns the ID of a room's conversation.
+func ConversationOf(ctx context.Context, q storage.Querier, room int64) (postdb.ID, error) {
+	return storage.One[postdb.ID](ctx, q, `SELECT conversation FROM rooms WHERE key = $1`, room)
+}

@@ -5,6 +5,11 @@ export interface AcceptInvitationResult {
   readonly room: string;
 }
 
+export interface AcceptLinkResult {
+  /** The private rooms that the caller was added to. */
+  readonly rooms: readonly string[];
+}
+
 /** A way into a room, or for a sign-up link into the server. It has no secret. */
 export interface AccessGrant {
   readonly id: string;
@@ -444,6 +449,17 @@ export interface CaptionStatus {
    * participant. If false, captions come only from clients.
    */
   readonly transcribing: boolean;
+}
+
+export interface ChangeRoomResult {
+  readonly room: LastingRoom;
+  /**
+   * What a narrower `enter` has revoked or, for a PIN, replaced. A sign-up link has only lost this
+   * room.
+   */
+  readonly ended?: readonly AccessGrant[];
+  /** It has revoked all invitations that were not kept, also those that `ended` cannot list. */
+  readonly endedInvitations?: true;
 }
 
 /** The current state of a message. */
@@ -1097,6 +1113,13 @@ export interface LastingRoom {
    * keys do not.
    */
   readonly excludeModerators?: true;
+  /**
+   * Participants whom `enter` does not admit are removed. Otherwise those who were present before
+   * it changed stay.
+   */
+  readonly removeUnadmitted?: true;
+  /** A change of who can read the room adds a system message to its chat. */
+  readonly announceReaders?: true;
   /** Who joins as a speaker. */
   readonly speak: "all" | "members" | "hosts";
   /** Message retention in days. -1 is forever, and 0 stores nothing. */
@@ -1154,6 +1177,8 @@ export interface LatestPost {
   readonly call?: CallRecord;
   /** As in the message. */
   readonly mentionNames?: readonly MentionName[];
+  /** As in the message. */
+  readonly readers?: ReadersChange;
 }
 
 export interface LayersEvent {
@@ -1210,7 +1235,7 @@ export interface Link {
   readonly link?: string;
   /** For an invitation: whose rights it has now, how it was used, and whether it is suspended. */
   readonly grant?: AccessGrant;
-  /** A higher rank has created it, so the caller cannot revoke it. */
+  /** Never set: every moderator can revoke every link. */
   readonly locked?: true;
 }
 
@@ -1312,6 +1337,14 @@ export interface MadeBotResult {
   readonly bot: Bot;
   /** For `connect` and the HTTP API. It is shown only once. */
   readonly token?: string;
+}
+
+export interface MakeRoomResult {
+  readonly room: LastingRoom;
+  /**
+   * The room is persistent, but some of the chat, links or keys that it had could not be stored.
+   */
+  readonly incomplete?: true;
 }
 
 /** How clients reach a node's SFU. */
@@ -1755,6 +1788,11 @@ export interface Post {
    * English.
    */
   readonly removed?: User;
+  /**
+   * Set in a system message: `from` has changed who can read the conversation. `text` says so in
+   * English.
+   */
+  readonly readers?: ReadersChange;
   /** Whether a bot or integration sent it. */
   readonly automatic?: true;
   readonly reactions?: readonly Reaction[];
@@ -1907,6 +1945,23 @@ export interface ReadEvent {
   readonly markedUnread?: true;
 }
 
+/** What a system message says about who can read its conversation. */
+export interface ReadersChange {
+  /**
+   * What the message's author has done. `joined` is by an invitation, and `promoted` has made the
+   * room persistent. Clients show `text` for a value that they do not know.
+   */
+  readonly change: "added" | "removed" | "joined" | "left" | "group_added" | "group_removed" | "enter" | "moderators_excluded" | "moderators_admitted" | "promoted";
+  /** For `added` and `removed`. */
+  readonly user?: User;
+  /** The name of the user group, for `group_added` and `group_removed`. */
+  readonly group?: string;
+  /** The room's setting, for `enter` and `promoted`. */
+  readonly enter?: "link" | "members" | "invited";
+  /** The room's setting, for `promoted`. Absent for 0. */
+  readonly keep?: number;
+}
+
 export interface ReconnectNotice {
   /** The node is shutting down, or the session's token is about to expire. */
   readonly reason: "draining" | "token";
@@ -2056,9 +2111,15 @@ export interface RoomAccess {
   readonly everyone?: "accounts" | "guests";
   /** The server has API keys, which read every room and can give any user a token for it. */
   readonly tokens?: true;
+  /** The server sends the messages of rooms to a webhook receiver. */
+  readonly webhooks?: true;
   /**
-   * Invitations of v0.1.0 or earlier, or from before the room was persistent, may work without
-   * being listed, until all invitations are revoked.
+   * More than 2,000 guests have come by invitations, so the earliest are missing from `readers`.
+   */
+  readonly moreGuests?: true;
+  /**
+   * Invitations of v0.1.0 or earlier, from before the room was persistent, or beyond the limit on
+   * listed ones may work without being listed, until all invitations are revoked.
    */
   readonly unlisted?: true;
   /**
@@ -2074,9 +2135,11 @@ export interface RoomAccess {
   readonly grants: readonly AccessGrant[];
   /**
    * Up to 1,000 users who are in voice, on the first page only. They stay when the room admits
-   * fewer people.
+   * fewer people, unless it has `removeUnadmitted`.
    */
   readonly participants?: readonly User[];
+  /** The IDs of the guests among `participants`. */
+  readonly guests?: readonly string[];
   /** The names of the users in `by`, by ID. */
   readonly names: Readonly<Record<string, string>>;
 }
@@ -2093,6 +2156,13 @@ export interface RoomChanges {
    * keys do not.
    */
   readonly excludeModerators?: boolean;
+  /**
+   * Participants whom `enter` does not admit are removed. Otherwise those who were present before
+   * it changed stay.
+   */
+  readonly removeUnadmitted?: boolean;
+  /** A change of who can read the room adds a system message to its chat. */
+  readonly announceReaders?: boolean;
   /** Who joins as a speaker. */
   readonly speak?: "all" | "members" | "hosts";
   /** Message retention in days. -1 is forever, and 0 stores nothing. */
@@ -2266,6 +2336,11 @@ export interface RoomReader {
   readonly bot?: true;
   /** The account waits for approval or is disabled, and has this access once it is active. */
   readonly inactive?: true;
+  /**
+   * Whoever gave the role is banned from the room. The user has this access again once that ban is
+   * lifted.
+   */
+  readonly suspended?: true;
   /** The name of the group that gives the role. */
   readonly group?: string;
   /** The user who gave the role. */
@@ -2277,10 +2352,6 @@ export interface RoomReader {
    * one.
    */
   readonly protected?: true;
-}
-
-export interface RoomResult {
-  readonly room: LastingRoom;
 }
 
 /** The room settings that clients enforce. Only they can detect user activity. */
@@ -3302,7 +3373,10 @@ export interface Methods {
     };
     readonly result: ChatResult;
   };
-  /** Returns the current room's earlier messages, oldest first. */
+  /**
+   * Returns the current room's earlier messages, oldest first. In a call to which people were
+   * added, those are only the ones since the caller has joined.
+   */
   readonly history: {
     readonly params: {
       /** Only messages with a lower `seq`. */
@@ -3577,6 +3651,18 @@ export interface Methods {
     readonly result: object;
   };
   /**
+   * Adds the caller's account to the private rooms of a sign-up link, except those that it has left
+   * or was removed from since the link was created. If it adds any, it takes one of the link's
+   * uses.
+   */
+  readonly accept_link: {
+    readonly params: {
+      /** The secret of a sign-up link. */
+      readonly link: string;
+    };
+    readonly result: AcceptLinkResult;
+  };
+  /**
    * Registers a passkey in two steps: the first call returns the options, and the second stores the
    * credential.
    */
@@ -3635,7 +3721,10 @@ export interface Methods {
     };
     readonly result: AccountResult;
   };
-  /** Looks up to 100 users, with or without an account. */
+  /**
+   * Looks up to 100 users, with or without an account. An access token finds only those whom it
+   * could list or contact, and those who share its room or one of its conversations.
+   */
   readonly people: {
     readonly params: {
       /**
@@ -3840,10 +3929,7 @@ export interface Methods {
     readonly params: object;
     readonly result: LinksResult;
   };
-  /**
-   * Revokes a link. Requires an API key, or the moderator or owner role. A moderator cannot revoke
-   * an owner's link.
-   */
+  /** Revokes a link. Requires an API key, or the moderator or owner role. */
   readonly remove_link: {
     readonly params: {
       /** The link ID. */
@@ -4094,6 +4180,16 @@ export interface Methods {
       readonly name: string;
       /** Other hosts cannot ban or demote the caller. Server moderators can. */
       readonly protectCreator?: boolean | null;
+      /**
+       * Stores the retained messages of the ephemeral room that the caller is in. Otherwise its
+       * chat begins empty.
+       */
+      readonly keepChat?: boolean | null;
+      /**
+       * The invitations, listen link and PIN of an occupied ephemeral room keep working. It is the
+       * default with `enter: link`.
+       */
+      readonly keepLinks?: boolean | null;
       /** The display name. */
       readonly title?: string | null;
       readonly topic?: string | null;
@@ -4104,6 +4200,13 @@ export interface Methods {
        * API keys do not.
        */
       readonly excludeModerators?: boolean | null;
+      /**
+       * Participants whom `enter` does not admit are removed. Otherwise those who were present
+       * before it changed stay.
+       */
+      readonly removeUnadmitted?: boolean | null;
+      /** A change of who can read the room adds a system message to its chat. */
+      readonly announceReaders?: boolean | null;
       /** Who joins as a speaker. */
       readonly speak?: "all" | "members" | "hosts" | null;
       /** Message retention in days. -1 is forever, and 0 stores nothing. */
@@ -4153,7 +4256,7 @@ export interface Methods {
        */
       readonly vocabulary?: string | null;
     };
-    readonly result: RoomResult;
+    readonly result: MakeRoomResult;
   };
   /**
    * Changes a persistent room's settings. It is for the room's hosts and server moderators. A
@@ -4173,6 +4276,13 @@ export interface Methods {
        * API keys do not.
        */
       readonly excludeModerators?: boolean | null;
+      /**
+       * Participants whom `enter` does not admit are removed. Otherwise those who were present
+       * before it changed stay.
+       */
+      readonly removeUnadmitted?: boolean | null;
+      /** A change of who can read the room adds a system message to its chat. */
+      readonly announceReaders?: boolean | null;
       /** Who joins as a speaker. */
       readonly speak?: "all" | "members" | "hosts" | null;
       /** Message retention in days. -1 is forever, and 0 stores nothing. */
@@ -4224,7 +4334,7 @@ export interface Methods {
       /** The IDs of grants that outlast a narrower `enter`. */
       readonly keepGrants?: readonly string[] | null;
     };
-    readonly result: RoomResult;
+    readonly result: ChangeRoomResult;
   };
   /**
    * Deletes a persistent room and its messages. It is for the room's hosts and server moderators.
@@ -4318,6 +4428,8 @@ export interface Methods {
       readonly room: string;
       /** The number of readers to skip. */
       readonly offset?: number | null;
+      /** Lists the guests with an invitation last, of whom there can be thousands. */
+      readonly guestsLast?: boolean | null;
     };
     readonly result: RoomAccess;
   };
@@ -4409,6 +4521,8 @@ export interface Methods {
       readonly remove?: readonly string[] | null;
       /** Which messages trigger notifications. */
       readonly notify?: "all" | "mentions" | "nothing" | null;
+      /** With `add`: each new member gets a system message, which tells the others. */
+      readonly announce?: boolean | null;
       readonly leave?: boolean | null;
       /** With `leave`: nobody can add the caller to this group again for a day. */
       readonly stayOut?: boolean | null;
@@ -4499,10 +4613,7 @@ export interface Methods {
     };
     readonly result: EditResult;
   };
-  /**
-   * Deletes one of the caller's messages. Room hosts can delete any message, unless its author
-   * ranks above them.
-   */
+  /** Deletes one of the caller's messages. Room hosts can delete any message. */
   readonly delete: {
     readonly params: {
       readonly conversation: string;
@@ -4520,7 +4631,10 @@ export interface Methods {
     readonly params: {
       /** The author's user ID. */
       readonly user: string;
-      /** A persistent room. Without it, all rooms, which is for server moderators. */
+      /**
+       * A persistent room. Without it, all rooms that the caller may moderate, which is for server
+       * moderators.
+       */
       readonly room?: string | null;
       /** Unix time in milliseconds. A time more than 7 days ago counts as 7 days ago. */
       readonly since: number;
@@ -4536,7 +4650,10 @@ export interface Methods {
     readonly params: {
       /** Up to 100 user IDs. */
       readonly users: readonly string[];
-      /** A persistent room. Without it, all rooms, which is for server moderators. */
+      /**
+       * A persistent room. Without it, all rooms that the caller may moderate, which is for server
+       * moderators.
+       */
       readonly room?: string | null;
       /** Unix time in milliseconds. A time more than 7 days ago counts as 7 days ago. */
       readonly since: number;

@@ -1,0 +1,157 @@
+package roomcatalog
+
+import (
+	"context"
+	"errors"
+
+	"hubbub/api/caller"
+	"hubbub/api/grants"
+	"hubbub/api/identity"
+	"hubbub/api/module"
+	"hubbub/api/wire"
+	"hubbub/internal/storage"
+	"hubbub/internal/storage/person"
+	"hubbub/room"
+	"hubbub/service/voice/roomcatalog/roomdb"
+	"hubbub/service/voice/voicewhisper"
+)
+
+type makeRoomParams struct {
+	// The room's identifier in URLs.
+	Name string `json:"name"`
+	// Other hosts cannot ban or demote the caller. Server moderators can.
+	ProtectCreator bool `json:"protectCreator,omitempty"`
+	// Stores the retained messages of the ephemeral room that the caller is in. Otherwise its chat begins empty.
+	KeepChat bool `json:"keepChat,omitempty"`
+	// The invitations, listen link and PIN of an occupied ephemeral room keep working. It is the default with
+	// `enter: link`.
+	KeepLinks *bool `json:"keepLinks,omitempty"`
+	settingsParams
+}
+
+type makeRoomResult struct {
+	Room roomObject `json:"room"`
+	// The room is persistent, but some of the chat, links or keys that it had could not be stored.
+	Incomplete bool `json:"incomplete,omitempty"`
+}
+
+// createRoom creates a persistent room. It requires an account or access token. An occupied ephemeral room can be made
+// persistent by one of its hosts.
+func (r *Editor) createRoom(ctx context.Context, c caller.Caller, in makeRoomParams) (caller.Continuation, error) {
+	name := in.Name
+	settings, err := r.apply(
+		in.settingsParams,
+		name,
+		roomdb.Settings{
+			Enter:  EnterLink,
+			Speak:  SpeakAll,
+			Keep:   -1,
+			Asides: voicewhisper.Hidden,
+			Sounds: Everyone,
+			Record: Hosts,
+
+			ProtectCreator: in.ProtectCreator,
+		},
+	)
+	if err != nil {
+		return nil, err
+	}
+	if err := identity.CheckIdentifier("name", name); err != nil {
+		return nil, err
+	}
+	switch {
+	case r.cfg.Storage == nil:
+		return nil, wire.Unavailable("persistent rooms require a database")
+	case room.IsCall(name):
+		return nil, wire.Invalid("this room name is reserved for calls")
+	case !c.Grants.MayEnter(name):
+		return nil, wire.Forbidden("token is not valid for this room")
+	case r.current.Load().byName[name] != nil: // before beginPromotion, whose error says whether it is occupied
+		return nil, errExists
+	case in.KeepChat && c.Seat.Room() != name:
+		return nil, wire.Conflict("keepChat needs you to be in the room")
+	}
+	if err := r.charge(c.QuotaKey); err != nil {
+		return nil, err
+	}
+	if err := r.resolveCategory(c, name, &settings.Category); err != nil {
+		return nil, err
+	}
+	return func() (any, error) {
+		keepLinks := settings.Enter == EnterLink
+		if in.KeepLinks != nil {
+			keepLinks = *in.KeepLinks
+		}
+		from, err := r.beginPromotion(ctx, module.Promotion{
+			By: c, Room: name, Enter: settings.Enter, KeepLinks: keepLinks, KeepChat: in.KeepChat,
+		})
+		if err != nil {
+			return nil, err
+		}
+		return r.create(ctx, settings, from)
+	}, nil
+}
+
+var errExists = wire.Conflict("a persistent room of that name already exists")
+
+// create stores a room and puts it into effect on all nodes.
+func (r *Editor) create(ctx context.Context, settings roomdb.Settings, from promotion) (makeRoomResult, error) {
+	c := from.By
+	if !r.hasQuota(c.QuotaKey, maxRooms, func(*entry) int { return 1 }) {
+		return makeRoomResult{}, wire.Unavailable("persistent room quota exceeded")
+	}
+	made := from.roomWith(settings)
+	if c.QuotaKey.Network.IsValid() {
+		made.Network = c.QuotaKey.Network.String()
+	}
+	stored, err := storage.WriteValue(ctx, r.cfg.Storage, func(q storage.Querier) (module.StoredRoom, error) {
+		return store(ctx, q, made, from)
+	})
+	if errors.Is(err, roomdb.ErrExists) {
+		return makeRoomResult{}, errExists
+	}
+	if err != nil {
+		return makeRoomResult{}, err
+	}
+	r.log.Info("persistent room created", "room", made.Name, "by", c.User.ID)
+	missing := errors.Join(from.store(ctx, stored), r.importServerMutes(ctx, made.Name, stored.Key, c.Writer(), from.rules.Mutes))
+	if err := r.mirror.Publish(ctx); err != nil {
+		return makeRoomResult{}, err
+	}
+	missing = errors.Join(missing, from.finish(ctx, stored))
+	if missing != nil {
+		r.log.Warn("failed to store all that an ephemeral room had", "room", made.Name, "err", missing)
+	}
+	e, err := r.require(made.Name)
+	if err != nil {
+		return makeRoomResult{}, err
+	}
+	if from.isOccupied() {
+		r.announce(ctx, e, module.ReadersChange{By: c.Identity, Kind: module.RoomPromoted, Enter: e.Enter, Keep: e.Keep})
+	}
+	return makeRoomResult{Room: roomOnWire(e, e.role(c.User.ID)), Incomplete: missing != nil}, nil
+}
+
+// store writes a new room with the decisions that it takes over.
+func store(ctx context.Context, q storage.Querier, made roomdb.Room, from promotion) (module.StoredRoom, error) {
+	creator := caller.PersonOf(from.By.Identity)
+	key, err := roomdb.Create(ctx, q, made, creator)
+	if err != nil {
+		return module.StoredRoom{}, err
+	}
+	if from.mayHaveInvitations() {
+		if err := grants.MarkUnlisted(ctx, q, made.Name); err != nil {
+			return module.StoredRoom{}, err
+		}
+	}
+	for _, about := range from.decisions() {
+		if err := roomdb.Decide(ctx, q, key, person.Person{ID: about.User}, about.RoleOverride, creator); err != nil {
+			return module.StoredRoom{}, err
+		}
+	}
+	if err := roomdb.AppendLog(ctx, q, key, roomdb.AuditRecord{By: creator, Action: "make", At: made.CreatedAt}); err != nil {
+		return module.StoredRoom{}, err
+	}
+	conversation, err := roomdb.ConversationOf(ctx, q, key)
+	return module.StoredRoom{Key: key, Conversation: int64(conversation)}, err
+}
