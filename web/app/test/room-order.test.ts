@@ -1,6 +1,6 @@
 import type { RoomSummary } from "@hubbub/client";
 import { expect, test } from "vitest";
-import { categoriesOf, compareTitles } from "../src/text/room-order";
+import { categoriesOf, compareTitles, roomsToList } from "../src/text/room-order";
 
 const room = (name: string, lasting?: object) => ({ name, participants: 0, lasting }) as RoomSummary;
 
@@ -47,4 +47,19 @@ test("a new room is appended, and moves no category", () => {
     "lounge",
     "art",
   ]);
+});
+
+test("beside permanent rooms, a temporary one is listed for those in it and for moderators", () => {
+  const temporary = [
+    room("spam"),
+    room("veranda"),
+    room("own"),
+    { ...room("here"), people: [{ id: "ann", name: "Ann" }] },
+  ];
+  const listed = (rooms: RoomSummary[], moderates: boolean) =>
+    roomsToList(rooms, { id: "ann", moderates, isOwn: (name) => name === "own" }).map(({ name }) => name);
+  const all = [room("tea", {}), ...temporary];
+  expect(listed(all, false)).toEqual(["tea", "veranda", "own", "here"]);
+  expect(listed(all, true)).toContain("spam");
+  expect(listed(temporary, false)).toContain("spam");
 });

@@ -16,7 +16,7 @@ const post = (from: typeof ann, more: Partial<LatestPost>): LatestPost => ({
 });
 const people = { label: ({ name }: { name: string }) => name, accountName: () => undefined };
 const line = (of: LatestPost, ...others: { id: string; name: string }[]) =>
-  summarize(of, "ann", others.length > 0 ? others : [ben], en, people);
+  summarize(of, "ann", others.length > 0 ? others : [ben], { t: en, locale: "en" }, people);
 
 test.each([
   ["what somebody said to one", line(post(ben, { text: "**Hello** there\n- a" })), "Hello there • a"],

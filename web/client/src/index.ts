@@ -108,6 +108,7 @@ export type {
   AccessGrant,
   AffectedGrants,
   RoomAccess,
+  ReadersChange,
   RoomReader,
   RoomSettingsEvent,
   RoomSummary,
@@ -129,7 +130,7 @@ export type { Admin, AuditQuery } from "./admin.js";
 export type { CheckFinding, CheckResult, DataCheck } from "./core/protocol.js";
 export type { AuditEntry, LiveParticipant, LiveRoom, LoadSample, NodeStatus, ServerStatus } from "./core/protocol.js";
 export type { BotChange, Bots, MadeBot } from "./bots.js";
-export type { InviteLinkOptions, LastingRooms, RoomSettings } from "./lasting-rooms.js";
+export type { InviteLinkOptions, LastingRooms, PromotionOptions, RoomSettings } from "./lasting-rooms.js";
 export { PermissionSet } from "./permissions.js";
 export type { Action, ActionTarget } from "./permissions.js";
 export { OwnState } from "./own-state.js";

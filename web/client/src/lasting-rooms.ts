@@ -20,6 +20,10 @@ export interface RoomSettings {
   enter?: LastingRoom["enter"];
   /** With `enter: "invited"`, server moderators need a role of their own. */
   excludeModerators?: boolean;
+  /** Removes the participants whom `enter` does not admit. By default, those who were there before it changed stay. */
+  removeUnadmitted?: boolean;
+  /** Adds a system message to the chat when it gains or loses readers. */
+  announceReaders?: boolean;
   /** Defaults to `all`. */
   speak?: LastingRoom["speak"];
   /** Message retention in days. -1 is unlimited; 0 stores nothing. */
@@ -48,6 +52,16 @@ export interface RoomSettings {
   slowMode?: number;
 }
 
+/** What an ephemeral room keeps when it becomes persistent. */
+export interface PromotionOptions {
+  /** Stores its messages. The user must be in the room. */
+  keepChat?: boolean;
+  /** Its invitations, listen link and PIN keep working. It is the default with `enter: "link"`. */
+  keepLinks?: boolean;
+}
+
+type NewRoomSettings = RoomSettings & PromotionOptions & { protectCreator?: boolean };
+
 export interface InviteLinkOptions {
   /** The lifetime in milliseconds, at most 366 days. By default any link is reused, and a new one lasts a week. */
   ttl?: number;
@@ -74,8 +88,13 @@ export class LastingRooms {
    * Creates a room with the caller as host, or makes the caller's ephemeral room persistent. Rejects with `conflict` if
    * the name is taken. With `protectCreator`, other hosts cannot ban or demote the caller.
    */
-  async make(name: string, settings: RoomSettings & { protectCreator?: boolean } = {}): Promise<LastingRoom> {
-    return (await this.#request("make_room", { name, ...settings }, once)).room;
+  async make(name: string, settings: NewRoomSettings = {}): Promise<LastingRoom> {
+    return (await this.promote(name, settings)).room;
+  }
+
+  /** Like `make`. `incomplete` means that some of an ephemeral room's chat, links or keys could not be stored. */
+  async promote(name: string, settings: NewRoomSettings): Promise<{ room: LastingRoom; incomplete?: boolean }> {
+    return this.#request("make_room", { name, ...settings }, once);
   }
 
   /** Updates only the given settings. A narrower `enter` revokes invitations and links, except those in `keepGrants`. */
@@ -119,9 +138,14 @@ export class LastingRooms {
     return (await this.#request("accept_invitation", { token }, read)).room;
   }
 
+  /** Adds the user's account to the private rooms of a sign-up link. Resolves to the names of those that are new. */
+  async acceptLink(link: string): Promise<readonly string[]> {
+    return (await this.#request("accept_link", { link }, read)).rooms;
+  }
+
   /** Lists who can read or hear the room and why, 200 from `offset`, and the ways into it. */
-  async access(room: string, offset = 0): Promise<RoomAccess> {
-    return this.#request("room_access", { room, offset }, read);
+  async access(room: string, offset = 0, order: { guestsLast?: boolean } = {}): Promise<RoomAccess> {
+    return this.#request("room_access", { room, offset, ...order }, read);
   }
 
   /** Lists the grants that a ban of `users` concerns, or without them those that a new password would suspend. */

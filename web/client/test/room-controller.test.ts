@@ -222,16 +222,19 @@ it("is muted by a move into a recorded room", async () => {
   expect([controller.movedTo, controller.muted, controller.mutedForRecording]).toEqual(["garden", true, true]);
 });
 
-it.each([true, false])("with unattended %s, it is heard after a long outage, or else muted", async (unattended) => {
-  Object.assign(element, { unattended });
-  await controller.join();
-  server.reachable = false;
-  server.connection.close(1006);
-  await vi.advanceTimersByTimeAsync(70_000);
-  server.reachable = true;
-  await vi.advanceTimersByTimeAsync(11_000);
-  expect([controller.reconnecting, controller.muted]).toEqual([false, !unattended]);
-});
+it.each([true, false])(
+  "with muteAfterAbsence %s, it is muted after a long outage, or else heard",
+  async (muteAfterAbsence) => {
+    Object.assign(element, { muteAfterAbsence });
+    await controller.join();
+    server.reachable = false;
+    server.connection.close(1006);
+    await vi.advanceTimersByTimeAsync(70_000);
+    server.reachable = true;
+    await vi.advanceTimersByTimeAsync(11_000);
+    expect([controller.reconnecting, controller.muted]).toEqual([false, muteAfterAbsence]);
+  },
+);
 
 it("becomes exclusive without leaving its room", async () => {
   const room = await controller.join();

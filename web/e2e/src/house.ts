@@ -3,7 +3,7 @@ import type { Person } from "./person.ts";
 import type { Server } from "./server.ts";
 import { ownerLink } from "./signing-in.ts";
 
-const password = "open sesame";
+export const password = "open sesame";
 let people = 0;
 
 /** Creates accounts on a server, admitted by its first owner. */

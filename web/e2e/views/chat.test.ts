@@ -39,17 +39,23 @@ test("the host of an ephemeral room makes it persistent in its settings", async 
   await gus.enter("porch", "muted");
   await gus.openChat();
 
+  await ada.say("Before it was permanent");
   await ada.get("room-settings").click();
-  await expect(ada.get("room-settings-dialog")).toContainText("its chat starts empty");
+  await expect(ada.get("keep-chat")).toBeChecked();
   await ada.get("keep-room").click();
   await expect(ada.get("room-title-field")).toHaveValue("porch");
   await ada.get("page-close").click();
+
+  for (const one of [ben, gus]) {
+    await expect(one.get("readers-message")).toContainText(/Ada made this room permanent.*kept forever/);
+    await expect(message(one, "Before it was permanent")).toHaveCount(1);
+  }
 
   await ada.say("We stay here");
   for (const one of [ben, gus]) await expect(message(one, "We stay here")).toBeVisible();
   for (const one of [ada, ben]) await one.get("leave").click();
   await ben.page.reload();
-  await expect(ben.get("read-room").getByTestId("chat-message")).toContainText("We stay here");
+  await expect(ben.get("read-room").getByTestId("chat-message").last()).toContainText("We stay here");
 });
 
 test("unread counts sync across devices, and a mention counts in a room", async ({ person, server }) => {

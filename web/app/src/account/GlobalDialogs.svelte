@@ -57,7 +57,7 @@
 
 <svelte:window onhashchange={follow} onpopstate={follow} />
 
-{#if secret}
+{#if secret && dialog?.kind !== "sign-in"}
   {#key secret}<JoinPage {secret} onclose={() => (secret = "")} />{/key}
 {:else if dialog?.kind === "sign-in"}<SignIn signUp={dialog.signUp === true} onclose={closeGlobalDialog} />
 {:else if dialog?.kind === "person"}{#key dialog}<PersonCard person={dialog.person} anchor={dialog.anchor} />{/key}

@@ -2,7 +2,6 @@
   import type { Link } from "@hubbub/client";
   import { onMount } from "svelte";
   import { titleOfGrant } from "../grants/grant-text";
-  import { accessWords } from "../i18n/access-words";
   import GrantRow from "../room-settings/GrantRow.svelte";
   import { useConfirm } from "../state/use-confirm";
   import { useConnection, useHome, usePage, usePeople } from "../state/context";
@@ -83,12 +82,11 @@
     return `${t.madeAt(language.when.ago(createdAt, Date.now()))} · ${end}`;
   }
 
-  function notesOf({ uses: left, expires, rooms: opens, locked }: Link): string[] {
+  function notesOf({ uses: left, expires, rooms: opens }: Link): string[] {
     return [
       expires === undefined ? t.noEnd : "",
       left === undefined ? "" : t.left(left),
       language.list(opens.map((room) => titles.of(room))),
-      locked ? accessWords(language.locale).ownersOnly : "",
     ].filter(Boolean);
   }
 </script>
@@ -106,18 +104,16 @@
       {t.copy}
     </button>
   {/if}
-  {#if !link.locked}
-    <button
-      type="button"
-      class="button quiet"
-      data-testid="end-link"
-      aria-label={t.endLink(label)}
-      disabled={attempt.busy}
-      onclick={() => end(link)}
-    >
-      {t.end}
-    </button>
-  {/if}
+  <button
+    type="button"
+    class="button quiet"
+    data-testid="end-link"
+    aria-label={t.endLink(label)}
+    disabled={attempt.busy}
+    onclick={() => end(link)}
+  >
+    {t.end}
+  </button>
 {/snippet}
 
 <form {onsubmit}>

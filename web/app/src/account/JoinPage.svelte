@@ -1,11 +1,13 @@
 <script lang="ts">
   import type { Account, Home, HubbubError, Invited } from "@hubbub/client";
   import { onMount } from "svelte";
+  import { FormRequest } from "../state/app/form-request.svelte";
   import { openSignIn } from "../state/app/global-dialogs.svelte";
   import { useConnection, useHome, usePage, useRooms } from "../state/context";
   import { pathOfRoom } from "../text/room-name";
   import { focusFirst } from "../ui/first-focus";
   import Doorway from "../ui/Doorway.svelte";
+  import FormError from "../ui/FormError.svelte";
   import OidcButton from "./OidcButton.svelte";
   import { authClient } from "./auth";
   import ServerSettings from "./ServerSettings.svelte";
@@ -28,6 +30,9 @@
   let heading = $state<HTMLElement>();
   /** A signed-in user needs no new account. */
   const inside = $derived(step === "asking" && invited?.kind === "invite" && home.account !== undefined);
+  /** The link's rooms that a signed-in user cannot enter yet. */
+  const newRooms = $derived(invited?.rooms.filter((room) => !home.rooms.has(room)) ?? []);
+  const attempt = new FormRequest(() => language.t.account.problem);
   const words = $derived.by((): { title: string; text: string } => {
     if (step === "gone") return { title: t.goneTitle, text: t.goneText };
     if (step === "away") return { title: t.awayTitle, text: language.t.account.problem.unreachable };
@@ -35,7 +40,10 @@
     if (step === "waiting")
       return { title: language.t.account.up.waitingTitle, text: language.t.account.up.waitingText };
     if (!invited) return { title: t.reading, text: "" };
-    if (inside) return { title: t.alreadyTitle(home.account!.name), text: t.alreadyText };
+    if (inside) {
+      const adds = t.addsRooms(language.list(newRooms));
+      return { title: t.alreadyTitle(home.account!.name), text: newRooms.length > 0 ? adds : t.alreadyText };
+    }
     if (invited.kind === "owner") return { title: t.ownerTitle, text: t.ownerText };
     if (invited.kind === "reset") return { title: t.resetTitle, text: t.resetText(invited.login ?? "") };
     const { length } = invited.rooms;
@@ -76,8 +84,16 @@
     else proceed();
   }
 
+  async function joinRooms() {
+    const accept = async () => {
+      const added = await connection.client!.lastingRooms.acceptLink(secret);
+      if (added.length === 0) page.toasts.show(t.notAdded);
+    };
+    if (await attempt.run(accept, { not_found: t.goneText })) proceed();
+  }
+
   function signIn() {
-    proceed();
+    if (!invited?.rooms.length) proceed(); // otherwise the link still has rooms to give
     openSignIn();
   }
 
@@ -107,6 +123,17 @@
       </div>
       {#if step === "naming"}
         <ServerSettings onnamed={proceed} />
+      {:else if inside && newRooms.length > 0}
+        <FormError text={attempt.problem} />
+        <button
+          type="button"
+          class="button primary"
+          data-testid="join-rooms"
+          disabled={attempt.busy}
+          onclick={joinRooms}
+        >
+          {t.accept}
+        </button>
       {:else if inside || step === "gone"}
         <button type="button" class="button primary" data-testid="join-go-on" onclick={proceed}>{t.goIn}</button>
       {:else if step === "waiting"}
@@ -128,7 +155,7 @@
           </p>
         {/if}
       {/if}
-      {#if step !== "naming" && step !== "gone" && step !== "waiting" && !inside}
+      {#if step !== "naming" && step !== "gone" && step !== "waiting" && (!inside || newRooms.length > 0)}
         <button type="button" class="button quiet" data-testid="join-not-now" onclick={proceed}>{t.notNow}</button>
       {/if}
     </div>

@@ -15,7 +15,7 @@
   import EmojiPicker from "./EmojiPicker.svelte";
   import MessageMenu from "./MessageMenu.svelte";
   import MessageGroup from "./MessageGroup.svelte";
-  import RemovalMessage from "./RemovalMessage.svelte";
+  import SystemMessage from "./SystemMessage.svelte";
   import { ScrollAnchor } from "./scroll-anchor";
 
   interface Props {
@@ -249,8 +249,8 @@
           <p class="new" data-testid="unread-line"><span>{t.unread}</span></p>
         {:else if block.entries[0]!.kind === "call"}
           <CallMessage entry={block.entries[0]!} {chat} {now} />
-        {:else if block.entries[0]!.kind === "removal"}
-          <RemovalMessage entry={block.entries[0]!} {now} />
+        {:else if block.entries[0]!.kind === "system"}
+          <SystemMessage entry={block.entries[0]!} {now} />
         {:else}
           <MessageGroup
             entries={block.entries}

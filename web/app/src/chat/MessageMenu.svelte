@@ -5,7 +5,6 @@
   import { openPerson, openReport } from "../state/app/global-dialogs.svelte";
   import { useConnection, useHome, usePage, usePeople } from "../state/context";
   import type { Chat } from "../state/room/chat.svelte";
-  import { useAuthority } from "../state/use-authority";
   import { describeFiles } from "../text/files";
   import { plain } from "../text/plain";
   import type { Entry } from "../text/timeline";
@@ -34,13 +33,10 @@
   const page = usePage();
   const home = useHome();
   const people = usePeople();
-  const authority = useAuthority();
   const connection = useConnection();
   const mayWrite = $derived(connection.may("write"));
   const author = $derived(people.authorOf(entry));
-  const mayRemove = $derived(
-    entry.own || (mayDelete && authority.may("moderate_messages", entry.user, chat.conversation?.room)),
-  );
+  const mayRemove = $derived(entry.own || mayDelete);
   const t = $derived(page.language.t.chat);
   const excerpt = $derived(previewOf(entry, people) || describeFiles(entry.files ?? [], page.language.t.files));
   const label = $derived(t.saidBy(people.label(author), excerpt.slice(0, 80)));

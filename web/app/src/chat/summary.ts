@@ -1,8 +1,10 @@
 import type { CallRecord, LatestPost, User } from "@hubbub/client";
 import type { Dictionary } from "../i18n/en";
+import type { Locale } from "../i18n/language.svelte";
 import type { People } from "../state/app/people.svelte";
 import { duration } from "../text/duration";
 import { describeFiles } from "../text/files";
+import { describeSystemPost } from "../text/system-text";
 import { previewOf } from "./preview";
 
 /** Describes a call's outcome. `name` is the peer's, and `own` is true for an outgoing call. */
@@ -28,10 +30,13 @@ export function summarize(
   post: LatestPost,
   self: string,
   others: readonly User[],
-  t: Dictionary,
+  language: { t: Dictionary; locale: Locale },
   people: Pick<People, "label" | "accountName">,
 ): string {
   const label = (user: User) => people.label(user);
+  const { t } = language;
+  const system = describeSystemPost(post, label(post.from), language, label);
+  if (system) return system;
   const own = post.from.id === self;
   if (post.call?.people) {
     const wasMissed = post.call.duration !== undefined && !post.call.people.includes(self);

@@ -26,7 +26,7 @@ export function describeGrant(grant: AccessGrant, language: Language, creator?: 
 
 /** Why a user can read a room. `grant` is the one that they came by. */
 export function describeReader(
-  { reason, role, rank, group, by, user, inactive }: RoomReader,
+  { reason, role, rank, group, by, user, inactive, suspended }: RoomReader,
   language: Language,
   grant?: AccessGrant,
   nameOf: (user: string | undefined) => string | undefined = () => undefined,
@@ -37,7 +37,9 @@ export function describeReader(
     reason === "role" || reason === "group"
       ? role && room.roles[role]
       : reason !== "rank" && !inviter && t.reasons[reason],
+    reason === "present" && role === "host" && room.roles.host,
     inactive && t.inactive,
+    suspended && t.heldOut,
     group && t.group(group),
     rank && t.ranks[rank],
     grant && inviter ? t.came(titleOfGrant(grant, language), inviter) : giver && room.by(giver),

@@ -1,5 +1,6 @@
 <script lang="ts">
   import type { Conversation, User } from "@hubbub/client";
+  import { accessWords } from "../i18n/access-words";
   import Confirm from "../dialogs/Confirm.svelte";
   import { useConnection, useHome, usePage, usePeople } from "../state/context";
   import { toName } from "../text/display-name";
@@ -43,7 +44,8 @@
   <NewMessage
     title={t.addPeople}
     action={t.addPeople}
-    ondone={(people) => change({ add: people.map(({ id }) => id) })}
+    ondone={(people) => change({ add: people.map(({ id }) => id), announce: true })}
+    hint={accessWords(page.language.locale).addsReaders}
     {onclose}
   />
 {:else if step === "leave"}

@@ -19,7 +19,7 @@
   const others = $derived(othersIn(conversation, home.account?.id ?? "", language.t.home.deletedUser));
 
   const latest = $derived(
-    conversation.latest ? summarize(conversation.latest, home.account?.id ?? "", others, language.t, people) : "",
+    conversation.latest ? summarize(conversation.latest, home.account?.id ?? "", others, language, people) : "",
   );
 </script>
 

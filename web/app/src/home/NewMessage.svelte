@@ -10,11 +10,13 @@
     title: string;
     /** The submit button's label. */
     action: string;
+    /** What choosing somebody means. */
+    hint?: string;
     ondone: (people: User[]) => void;
     onclose: () => void;
   }
   /** A people picker for direct and group conversations. */
-  let { title, action, ondone, onclose }: Props = $props();
+  let { title, action, hint, ondone, onclose }: Props = $props();
   const { language } = usePage();
   const home = useHome();
   const connection = useConnection();
@@ -54,6 +56,7 @@
       done();
     }}
   >
+    {#if hint}<p>{hint}</p>{/if}
     {#if chosen.length > 0}
       <ul class="chosen">
         {#each chosen as person (person.id)}

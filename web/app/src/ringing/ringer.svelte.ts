@@ -2,6 +2,7 @@ import type { HubbubError, Ring, User } from "@hubbub/client";
 import { ringWords } from "../i18n/ring-words";
 import { useConnection, useHome, useNavigation, usePage } from "../state/context";
 import { describeRingProblem } from "./ring-problem";
+import { announceReaders } from "../room-settings/announce";
 
 /** Rings others into the user's room or call. Create it during component initialization. */
 export class Ringer {
@@ -66,6 +67,9 @@ export class Ringer {
   }
 
   async #add(person: User, room: string): Promise<void> {
-    await this.#connection.client?.lastingRooms.setRole(room, person.id, "speaker");
+    const { client } = this.#connection;
+    if (!client) return;
+    await announceReaders(client, room);
+    await client.lastingRooms.setRole(room, person.id, "speaker");
   }
 }

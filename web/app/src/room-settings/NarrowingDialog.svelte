@@ -5,13 +5,15 @@
   import { useHome, usePage, usePeople } from "../state/context";
   import { describeReader } from "../grants/grant-text";
   import GrantChoices from "../grants/GrantChoices.svelte";
-  import { excludes, narrows, type Choice, type EndingGrant, type Entry } from "./narrowing";
+  import { excludes, narrows, needsRole, type Choice, type EndingGrant, type Entry } from "./narrowing";
 
   interface Props {
     room: LastingRoom;
     to: Entry;
     ending: readonly EndingGrant[];
     stay: readonly RoomReader[];
+    /** The IDs of the guests in the room, who are removed unless the host keeps them. */
+    guests: readonly string[];
     /** The room has more readers than are listed here. */
     partial: boolean;
     /** The server could not find out everybody who is connected. */
@@ -22,13 +24,19 @@
     onanswer: (choice?: Choice) => void;
   }
   /** Says which links end and who stays when a room admits fewer people, and lets the host change both. */
-  let { room, to, ending, stay, partial, incomplete, losesAccess, onanswer }: Props = $props();
+  let { room, to, ending, stay, guests, partial, incomplete, losesAccess, onanswer }: Props = $props();
   const { language, titles } = usePage();
   const home = useHome();
   const people = usePeople();
   const t = $derived(accessWords(language.locale));
   let kept = $state<string[]>([]);
-  let removed = $state.raw<RoomReader[]>([]);
+  // svelte-ignore state_referenced_locally -- initial value
+  let removed = $state.raw(stay.filter((reader) => needsRole(reader) && guests.includes(reader.user.id)));
+
+  function confirm() {
+    const added = stay.filter((reader) => needsRole(reader) && !removed.includes(reader)).map(({ user }) => user);
+    onanswer({ kept: ending.filter(({ id }) => kept.includes(id)), removed, added });
+  }
 
   /** Judges by the ranks after the change, which is when the removal happens. */
   function isRemovable({ reason, rank, protected: isProtected }: RoomReader): boolean {
@@ -42,7 +50,7 @@
   title={t.narrowTitle(titles.of(room.name))}
   text={narrows(room, to) ? t.narrowText : t.excludeText}
   yes={language.t.house.room.save}
-  onyes={() => onanswer({ kept: ending.filter(({ id }) => kept.includes(id)), removed })}
+  onyes={confirm}
   onclose={() => onanswer()}
 >
   {#if narrows(room, to) && excludes(to)}<small>{t.excludeText}</small>{/if}

@@ -9,6 +9,7 @@
   import Field from "../ui/Field.svelte";
   import Modal from "../ui/Modal.svelte";
   import FormError from "../ui/FormError.svelte";
+  import { appRoomSettings } from "./announce";
   import { accessIn, createNamed, isDuplicate } from "./new-room";
   import RoomFields, { defaultPolicy, type RoomPolicy } from "./RoomFields.svelte";
 
@@ -19,9 +20,8 @@
   const t = $derived(language.t.house.room);
   const attempt = new FormRequest(() => language.t.account.problem);
   let typed = $state("");
-  const enter = connection.home?.guests === false ? "members" : defaultPolicy.enter;
   // svelte-ignore state_referenced_locally -- initial value
-  let terms = $state<RoomPolicy>({ ...defaultPolicy, enter, category });
+  let terms = $state<RoomPolicy>({ ...defaultPolicy, category });
   // An encrypted room is ephemeral, so it needs no permission to create rooms.
   const onlyEncrypted = !home.mayCreateRooms;
   let encrypted = $state(onlyEncrypted);
@@ -57,7 +57,7 @@
   async function create() {
     const { lastingRooms } = connection.client!;
     const name = await createNamed(rooms, title, (name) =>
-      lastingRooms.make(name, { ...terms, protectCreator: true, ...(title !== name && { title }) }),
+      lastingRooms.make(name, { ...terms, ...appRoomSettings, protectCreator: true, ...(title !== name && { title }) }),
     );
     keys.markUnencrypted(name);
     show(name);

@@ -12,6 +12,7 @@
   import Icon from "../ui/Icon.svelte";
   import Row from "../ui/Row.svelte";
   import { describeReader, titleOfGrant } from "../grants/grant-text";
+  import { announceReaders } from "./announce";
   import GrantRow from "./GrantRow.svelte";
 
   /** Everybody who can read or hear a room and why, and every way in, as the server's policy sees them. */
@@ -26,6 +27,7 @@
   const words = $derived(language.t.house);
   const attempt = new FormRequest(() => language.t.account.problem);
   const grantsPerPage = 30;
+  const order = { guestsLast: true };
   const rooms = $derived(connection.client!.lastingRooms);
 
   let access = $state.raw<RoomAccess>();
@@ -37,7 +39,7 @@
   const change = (step?: () => Promise<unknown>) =>
     attempt.run(async () => {
       await step?.();
-      access = await rooms.access(room.name);
+      access = await rooms.access(room.name, 0, order);
     });
   onMount(change);
 
@@ -48,7 +50,7 @@
 
   const readMore = (shown: RoomAccess) =>
     attempt.run(async () => {
-      const { readers, names, total } = await rooms.access(room.name, shown.readers.length);
+      const { readers, names, total } = await rooms.access(room.name, shown.readers.length, order);
       const added = readers.filter(({ user }) => !shown.readers.some((known) => known.user.id === user.id));
       access = { ...shown, total, readers: [...shown.readers, ...added], names: { ...shown.names, ...names } };
     });
@@ -92,7 +94,10 @@
     }
     const question = { ...removeMember, title: removeMember.title(name) };
     if (await withLinks?.ask(question, { users: [user.id], room: room.name, demoted: false }))
-      await act(() => rooms.setRole(room.name, user.id, null));
+      await act(async () => {
+        await announceReaders(connection.client!, room.name);
+        await rooms.setRole(room.name, user.id, null);
+      });
   }
 </script>
 
@@ -112,6 +117,8 @@
       {t.summary[shown.everyone ?? (shown.unlisted ? "unlisted" : "listed")]}
       {#if shown.unlisted}<small data-testid="access-unlisted">{t.unlisted}</small>{/if}
       {#if shown.tokens}<small>{t.tokens}</small>{/if}
+      {#if shown.webhooks}<small>{t.webhooks}</small>{/if}
+      {#if shown.moreGuests}<small>{t.moreGuests}</small>{/if}
     </span>
   </p>
 

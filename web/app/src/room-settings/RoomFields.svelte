@@ -19,7 +19,7 @@
 
   export const defaultPolicy: RoomPolicy = {
     topic: "",
-    enter: "link",
+    enter: "members",
     speak: "all",
     keep: -1,
     limit: 0,

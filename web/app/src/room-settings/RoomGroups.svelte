@@ -7,6 +7,7 @@
   import { useConnection, usePage } from "../state/context";
   import FormError from "../ui/FormError.svelte";
   import Row from "../ui/Row.svelte";
+  import { announceReaders } from "./announce";
 
   /** The roles of groups in a room. It is empty on a server without groups. */
   let { room }: { room: LastingRoom } = $props();
@@ -44,7 +45,11 @@
   async function change(group: UserGroup, select: HTMLSelectElement) {
     const role = select.value === "none" ? null : (select.value as Role);
     if (await confirmChange(group, role)) {
-      await attempt.run(() => connection.client!.groups.setRole(room.name, group.id, role).then(read));
+      await attempt.run(async () => {
+        await announceReaders(connection.client!, room.name);
+        await connection.client!.groups.setRole(room.name, group.id, role);
+        await read();
+      });
     }
     select.value = roleOf(group);
   }

@@ -11,6 +11,7 @@
   import FormError from "../ui/FormError.svelte";
   import PersonPicker from "../ui/PersonPicker.svelte";
   import Row from "../ui/Row.svelte";
+  import { announceReaders } from "./announce";
 
   /** A room's role assignments, server mutes and bans. */
   let { room }: { room: LastingRoom } = $props();
@@ -38,6 +39,7 @@
 
   const set = (user: string, role: RoomPerson["role"] | null) =>
     attempt.run(async () => {
+      await announceReaders(connection.client!, room.name);
       await connection.client!.lastingRooms.setRole(room.name, user, role);
       await read();
     });

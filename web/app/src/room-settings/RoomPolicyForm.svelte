@@ -11,6 +11,7 @@
   import FormError from "../ui/FormError.svelte";
   import { guardUnsaved, SharedEdits } from "../state/unsaved.svelte";
   import SaveBar from "../ui/SaveBar.svelte";
+  import { appRoomSettings } from "./announce";
   import DeleteRoom from "./DeleteRoom.svelte";
   import {
     endingGrants,
@@ -87,8 +88,12 @@
       const { lastingRooms } = connection.client!;
       const adopted = choice.kept.filter(({ adopt }) => adopt).map(({ id }) => id);
       if (adopted.length > 0) await lastingRooms.adopt(from.name, adopted);
+      for (const { id } of choice.added)
+        await lastingRooms.setRole(from.name, id, from.speak === "hosts" ? "listener" : "speaker");
+      const changesReaders = to.enter !== from.enter || excludes(to) !== excludes(from);
       saved = await lastingRooms.change(from.name, {
         ...changes,
+        ...(changesReaders && appRoomSettings),
         ...("title" in changes && { title: title === from.name ? "" : title }),
         ...(narrows(from, to) && { keepGrants: choice.kept.map(({ id }) => id) }),
       });
@@ -101,7 +106,7 @@
 
   /** Asks which links to keep and whom to remove, if the change concerns any. Resolves to undefined to cancel. */
   async function confirmNarrowing(from: LastingRoom, to: Entry): Promise<Choice | undefined> {
-    const nothing = { kept: [], removed: [] };
+    const nothing = { kept: [], removed: [], added: [] };
     if (!narrows(from, to) && (!excludes(to) || excludes(from))) return nothing;
     let access!: RoomAccess;
     if (!(await attempt.run(async () => (access = await readAccess(connection.client!.lastingRooms, room.name)))))
@@ -124,6 +129,7 @@
           to,
           ending,
           stay: stay.slice(0, maxListed),
+          guests: access.guests ?? [],
           partial,
           incomplete,
           losesAccess,

@@ -1,12 +1,11 @@
 <script lang="ts">
   import { accessWords } from "../i18n/access-words";
-  import { FormRequest } from "../state/app/form-request.svelte";
   import { closePage } from "../state/app/global-dialogs.svelte";
-  import { useConnection, useHome, usePage } from "../state/context";
+  import { useHome, usePage } from "../state/context";
   import Modal from "../ui/Modal.svelte";
-  import FormError from "../ui/FormError.svelte";
   import CaptionStrip from "../captions/CaptionStrip.svelte";
   import SectionPage from "../ui/SectionPage.svelte";
+  import PromoteRoom from "./PromoteRoom.svelte";
   import RoomAccess from "./RoomAccess.svelte";
   import RoomGroups from "./RoomGroups.svelte";
   import RoomLog from "./RoomLog.svelte";
@@ -15,11 +14,9 @@
 
   /** A persistent room's settings. An ephemeral room has none, and can be made persistent. */
   let { name }: { name: string } = $props();
-  const { language, titles, toasts } = usePage();
-  const connection = useConnection();
+  const { language, titles } = usePage();
   const home = useHome();
   const t = $derived(language.t.house.room);
-  const attempt = new FormRequest(() => language.t.account.problem);
   const room = $derived(home.rooms.get(name)?.lasting);
   const mayChange = $derived(home.mayManage(name));
   const sections = $derived(
@@ -32,23 +29,12 @@
       { id: "log", label: t.log, shown: mayChange, wide: true },
     ].map((section) => ({ ...section, testid: `room-${section.id}` })),
   );
-
-  async function keep() {
-    const made = await attempt.run(() => connection.client!.lastingRooms.make(name, { protectCreator: true }));
-    if (made) toasts.show(t.stayed);
-  }
 </script>
 
 {#if !room}
   <Modal title={titles.of(name)} testid="room-settings-dialog" onclose={closePage}>
     <p>{t.passing}</p>
-    {#if home.mayCreateRooms}
-      <p><strong>{accessWords(language.locale).startsAnew}</strong></p>
-      <button type="button" class="button primary" data-testid="keep-room" disabled={attempt.busy} onclick={keep}>
-        {t.stay}
-      </button>
-    {/if}
-    <FormError text={attempt.problem} />
+    {#if home.mayCreateRooms}<PromoteRoom {name} />{/if}
   </Modal>
 {:else}
   <SectionPage title={titles.of(name)} testid="room-settings-dialog" {sections}>

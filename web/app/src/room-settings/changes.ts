@@ -1,12 +1,16 @@
 import type { RoomLogEntry } from "@hubbub/client";
 import type { Dictionary } from "../i18n/en";
+import { appRoomSettings } from "./announce";
 
 type Messages = Dictionary["house"]["room"];
 
 /** One line for each setting that a `change` entry of the audit log changed. */
 export function changes(entry: Pick<RoomLogEntry, "detail"> & { changes?: object }, t: Messages): string[] {
   const changed = entry.changes ? Object.entries(entry.changes) : parseSummary(entry.detail ?? "");
-  return changed.map(([name, value]) =>
+  // The app sets these itself, and shows them nowhere.
+  const chosen = changed.filter(([name, value]) => !(value === true && Object.hasOwn(appRoomSettings, name)));
+  if (chosen.length === 0 && changed.length > 0) return [t.announces];
+  return chosen.map(([name, value]) =>
     // A newer server may have settings that this page does not know.
     Object.hasOwn(t.changed, name)
       ? t.changed[name as keyof Messages["changed"]](describeValue(name, String(value), t))

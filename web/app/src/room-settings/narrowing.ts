@@ -22,6 +22,8 @@ export type EndingGrant = AccessGrant & { readonly adopt: boolean };
 export interface Choice {
   readonly kept: readonly EndingGrant[];
   readonly removed: readonly RoomReader[];
+  /** Participants who need a role to stay. */
+  readonly added: readonly User[];
   /** The IDs of the readers and participants before the host was asked, if the room becomes private. */
   readonly before?: ReadonlySet<string> | undefined;
 }
@@ -59,11 +61,13 @@ export function endingGrants(access: RoomAccess, viewer: Account | undefined, fr
 }
 
 /**
- * Who can still read or hear a room that becomes private; if it only begins to exclude moderators, which of those.
- * Guests who came by an invitation are left out, since they stay exactly if it is kept.
+ * Who may still read or hear a room that becomes private; if it only begins to exclude moderators, which of those. For a
+ * room that is limited to members, they are the guests in it. Guests who came by an invitation are left out, since they
+ * stay exactly if it is kept.
  */
-export function staying({ readers, participants = [] }: RoomAccess, from: Entry, to: Entry): RoomReader[] {
-  if (to.enter !== "invited") return [];
+export function staying(access: RoomAccess, from: Entry, to: Entry): RoomReader[] {
+  const { readers, participants = [] } = access;
+  if (to.enter !== "invited") return narrows(from, to) ? uninvitedGuests(access) : [];
   const stay = readers.filter(({ reason, rank }) =>
     rank === "moderator" && excludes(to) ? reason === "role" : reason !== "link" && reason !== "bot",
   );
@@ -74,6 +78,18 @@ export function staying({ readers, participants = [] }: RoomAccess, from: Entry,
       stay.push({ user, reason: "present", ...(rank && { rank }) });
   }
   return narrows(from, to) ? stay : stay.filter(({ rank }) => rank === "moderator");
+}
+
+function uninvitedGuests({ readers, participants = [], guests = [] }: RoomAccess): RoomReader[] {
+  const isAdmitted = (id: string) => readers.some(({ user, reason }) => user.id === id && reason !== "present");
+  return participants
+    .filter(({ id }) => guests.includes(id) && !isAdmitted(id))
+    .map((user) => ({ user, reason: "present" }));
+}
+
+/** Whether a participant stays only with a role of their own. Phone callers and streams have no access to check. */
+export function needsRole({ reason, rank, user }: RoomReader): boolean {
+  return reason === "present" && !rank && !/^(?:phone|stream):/u.test(user.id);
 }
 
 /** Whether a change keeps out the moderator who makes it. A group's role does not admit them. */
@@ -104,7 +120,7 @@ export async function readAccess(rooms: Pick<LastingRooms, "access">, room: stri
 export async function removeReaders(
   rooms: Pick<LastingRooms, "setRole" | "disconnect" | "access">,
   room: string,
-  { removed: readers, before }: Omit<Choice, "kept">,
+  { removed: readers, before }: Pick<Choice, "removed" | "before">,
 ): Promise<User[]> {
   if (readers.length === 0 && !before) return [];
   const remaining = new Set<string>();

@@ -1,4 +1,5 @@
 import type { RoomSummary } from "@hubbub/client";
+import { defaultRoom } from "./room-name";
 
 export interface Category {
   /** Empty for the rooms without a category. */
@@ -37,4 +38,17 @@ export function categoriesOf(rooms: readonly RoomSummary[], byTitle: (a: string,
     all.get(key)!.rooms.push(room);
   }
   return [...all.values()].filter(({ rooms }) => rooms.length > 0);
+}
+
+/**
+ * Anyone can open a temporary room under any name. So where there are permanent rooms, a temporary one is listed only
+ * for those who are in it and for moderators.
+ */
+export function roomsToList(
+  rooms: readonly RoomSummary[],
+  viewer: { id: string | undefined; moderates: boolean; isOwn: (name: string) => boolean },
+): RoomSummary[] {
+  if (viewer.moderates || !rooms.some(({ lasting }) => lasting)) return [...rooms];
+  const isInside = ({ people = [] }: RoomSummary) => people.some(({ id }) => id === viewer.id);
+  return rooms.filter((room) => room.lasting || room.name === defaultRoom || viewer.isOwn(room.name) || isInside(room));
 }

@@ -1,11 +1,11 @@
-import type { CallRecord, HubbubError, PostFile, Reaction, Upload, User, WebPage } from "@hubbub/client";
+import type { CallRecord, HubbubError, PostFile, Reaction, ReadersChange, Upload, User, WebPage } from "@hubbub/client";
 
 export type Delivery = "sending" | "sent" | "unkept" | "delivered" | "stored" | "failed";
 
-/** A public message, a private message, a call record, or the notice of a removal from a group chat. */
+/** A public message, a private message, a call record, or a system message. */
 export interface Entry {
   key: string;
-  kind: "message" | "whisper" | "call" | "removal";
+  kind: "message" | "whisper" | "call" | "system";
   /** The author. */
   user: string;
   name: string;
@@ -41,6 +41,8 @@ export interface Entry {
   blocked?: true;
   /** The member whom the author has removed. */
   removed?: User;
+  /** What the author has changed about who can read the conversation. */
+  readers?: ReadersChange;
   reactions?: readonly Reaction[];
   /** The room that a direct message was sent from. */
   room?: string;
@@ -96,7 +98,7 @@ function sameGroup(last: Entry, next: Entry): boolean {
     last.unencrypted === next.unencrypted &&
     last.kind === next.kind &&
     next.kind !== "call" &&
-    next.kind !== "removal" &&
+    next.kind !== "system" &&
     last.blocked === next.blocked &&
     last.peer?.user === next.peer?.user &&
     next.time - last.time < groupWindowMs

@@ -14,7 +14,7 @@ export interface ControlledElement extends Element {
   readonly client: Client | undefined;
   readonly exclusive: boolean;
   readonly followMoves: boolean;
-  readonly unattended: boolean;
+  readonly muteAfterAbsence: boolean;
   readonly muted: boolean;
   captions: boolean;
   readonly people: readonly Participant[];

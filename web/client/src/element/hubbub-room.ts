@@ -41,19 +41,26 @@ const Base = typeof HTMLElement === "undefined" ? (class {} as unknown as typeof
 const MISSED_DURATION = 15_000;
 
 /** Attributes that are properties, too. */
-const NAMES = ["server", "room", "name", "token", "muted", "captions", "exclusive", "unattended"] as const;
+const NAMES = ["server", "room", "name", "token", "muted", "captions", "exclusive"] as const;
 
 /**
  * `<hubbub-room>`: an embeddable voice room.
  *
  * Attributes: `server` (`https://host`, by default the page's origin); `room`; `name`, `token` or `token-url` (with
  * none, the user enters a name); `room-key` for end-to-end encryption; `muted`; `captions`; `exclusive`;
- * `follow-moves`; `unattended`; `lang`, which is inherited.
+ * `follow-moves`; `mute-after-absence`; `lang`, which is inherited.
  *
  * Changes made in one task are applied together after it, except that muting is immediate.
  */
 export class HubbubRoom extends Base {
-  static readonly observedAttributes = [...NAMES, "room-key", "token-url", "follow-moves", "lang"];
+  static readonly observedAttributes = [
+    ...NAMES,
+    "room-key",
+    "token-url",
+    "follow-moves",
+    "mute-after-absence",
+    "lang",
+  ];
   /** Default for elements without a `server` attribute. */
   static server: string | undefined;
   /** Starts the encryption worker, for a bundler that does not emit it by itself. Set it before joining. */
@@ -190,13 +197,13 @@ export class HubbubRoom extends Base {
     this.#setFlag("follow-moves", follows);
   }
 
-  /** Nobody is at the page, so it returns unmuted after a long outage. See `ClientOptions.muteAfterAbsence`. */
-  get unattended(): boolean {
-    return isSet(this.getAttribute("unattended"));
+  /** A user who was asleep or offline for long returns muted. See `ClientOptions.muteAfterAbsence`. */
+  get muteAfterAbsence(): boolean {
+    return isSet(this.getAttribute("mute-after-absence"));
   }
 
-  set unattended(unattended: boolean | undefined) {
-    this.#setFlag("unattended", unattended);
+  set muteAfterAbsence(mutes: boolean | undefined) {
+    this.#setFlag("mute-after-absence", mutes);
   }
 
   /**

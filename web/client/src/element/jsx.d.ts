@@ -18,7 +18,7 @@ interface HubbubRoomProps extends EventProps {
   captions?: boolean | undefined;
   exclusive?: boolean | undefined;
   "follow-moves"?: boolean | undefined;
-  unattended?: boolean | undefined;
+  "mute-after-absence"?: boolean | undefined;
   /** Needs React 19. In React 18, set the property through a ref. */
   client?: HubbubRoom["client"];
   /** React 18 does not map `className` for custom elements. */

@@ -29,8 +29,8 @@ export interface Visit {
   readonly over: AbortController;
 }
 
-function attributeOptions({ exclusive, followMoves, unattended }: ControlledElement) {
-  return { exclusive, moves: followMoves, muteAfterAbsence: !unattended };
+function attributeOptions({ exclusive, followMoves, muteAfterAbsence }: ControlledElement) {
+  return { exclusive, moves: followMoves, muteAfterAbsence };
 }
 
 /** Creates the element's own client, whose whispers and calls go to the page. */

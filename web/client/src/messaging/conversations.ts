@@ -32,6 +32,8 @@ export interface ConversationChange {
   name?: string;
   /** User IDs to add to a group. */
   add?: readonly string[];
+  /** With `add`: each new member gets a system message, which tells the others. */
+  announce?: boolean;
   /** User IDs to remove from a group. It is for the group's `owner`. */
   remove?: readonly string[];
   notify?: Conversation["notify"];

@@ -17,7 +17,7 @@ const PROPERTIES = [
   "captions",
   "exclusive",
   "followMoves",
-  "unattended",
+  "muteAfterAbsence",
 ] as const;
 type Property = (typeof PROPERTIES)[number];
 

@@ -14,6 +14,10 @@ export const access = {
     "Older invites and those from the command line may still work, and aren’t listed until their next use. To end them, choose “Revoke all guest invites”.",
   incomplete: "Part of the server didn’t respond, so some people may be missing here. Check again in a moment.",
   tokens: "Whoever runs the server can also let people in with an API key.",
+  webhooks: "The server also sends this room’s messages to a webhook.",
+  moreGuests: "Only the latest 2,000 guests are listed.",
+  heldOut: "No access while whoever added them is banned",
+  addsReaders: "They can read all earlier messages, and the others see that you added them.",
   ways: "Invites and links",
   noWays: "No invites or links.",
   kinds: {
@@ -38,7 +42,6 @@ export const access = {
   suspended: "Suspended",
   paused: "Paused",
   suspendedHint: "Its creator has a new password, was banned, or may no longer create it.",
-  ownersOnly: "Only an owner can revoke it",
   revokeTitle: (kind: string) => `Revoke ${kind}?`,
   revokeAll: "Revoke all guest invites",
   allInvites: "all guest invites",
@@ -77,12 +80,17 @@ export const access = {
   locksOut: "You will lose access too, because you have no role of your own in this room. To stay, add yourself first.",
   stay: "People who keep access",
   stayHint:
-    "Untick anyone you want to remove. Their links stop working, even those that you keep. Those who are only in voice hear it and see new messages until they leave.",
+    "Anyone who is unticked is removed, and their links stop working, even those that you keep. Those who are only in the room now become its members if they are ticked.",
   notRemoved: (names: string[]) => `Saved, but these people may still have access: ${names.join(", ")}. See Access.`,
   endsCall: "Everyone in voice will be disconnected.",
   stillInVoice: (names: string[]) => `Not deleted. These people must leave voice first: ${names.join(", ")}.`,
-  startsAnew:
-    "If you make it permanent, its chat starts empty, so copy what you need first. Invites, listen links and stream keys may stop working.",
+  promotion: {
+    text: "A permanent room keeps its messages. Its invites and links keep working, and anyone with the link can read it until you change Permissions. Everyone here sees a message about it.",
+    keepChat: "Keep the chat so far",
+    keepChatHint: "Everyone who joins later can read it.",
+    fromOutside: "Its chat will start empty. To keep it, join the room first.",
+    incomplete: "This room is now permanent, but some of its messages or links could not be saved.",
+  },
   joinToInvite: "Only server members can use this link. To invite guests, join voice first: that makes you the host.",
   stayPartial: "There are more, listed under Access.",
   disconnect: (name: string) => ({

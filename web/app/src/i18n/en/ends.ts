@@ -2,7 +2,10 @@
 export const ended = {
   testConnection: "Connection test",
   left: { title: "See you soon!", text: (room: string) => `You’ve left ${room}.` },
-  removed: { title: "You were kicked", text: (room: string) => `A host kicked you from ${room}. You can rejoin.` },
+  removed: {
+    title: "You were kicked",
+    text: (room: string) => `A host removed you from ${room}. You can rejoin if you still have access.`,
+  },
   room_closed: { title: "This room was closed", text: (room: string) => `A host closed ${room}. You can rejoin.` },
   revoked: {
     title: "Your invite was revoked",

@@ -131,6 +131,7 @@ export const house = {
     removed: (room: string) => `${room} was deleted.`,
     passing: "This room is temporary. It and its messages are deleted when the last person leaves.",
     stay: "Make permanent",
+    announces: "changes of access are announced in the chat",
     stayed: "This room is now permanent.",
     readOnly: "Only hosts and moderators can edit this room.",
     roles: { host: "Host", speaker: "Speaker", listener: "Listener", banned: "Banned" },

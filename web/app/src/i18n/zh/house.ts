@@ -119,6 +119,7 @@ export const house: typeof en.house = {
     removed: (room) => `“${room}”已删除。`,
     passing: "这是临时房间。最后一人离开后，房间和消息都会被删除。",
     stay: "设为永久房间",
+    announces: "访问权限的变更会在聊天中公告",
     stayed: "已设为永久房间。",
     readOnly: "只有主持人和管理员可以编辑此房间。",
     roles: { host: "主持人", speaker: "发言人", listener: "听众", banned: "已封禁" },

@@ -138,12 +138,16 @@ export class MessageAlerts {
   async #show(post: Post, conversation: Conversation, message: ShownMessage, before?: string): Promise<boolean> {
     const { people, nameOf } = this.#viewing;
     // The Markdown parser is not in the first download. The signed-in view has loaded it.
-    const [{ plain }] = await Promise.all([import("../../text/plain"), people?.loaded([post.from.id])]);
+    const [{ plain }, { describeSystemPost }] = await Promise.all([
+      import("../../text/plain"),
+      import("../../text/system-text"),
+      people?.loaded([post.from.id]),
+    ]);
     const author = people?.label(post.from) ?? post.from.name;
-    const { files, moderation, notifications } = this.#page.language.t;
-    const body = post.removed
-      ? moderation.group.removed(author, people?.label(post.removed) ?? post.removed.name)
-      : plain(post.text) || describeFiles(post.files ?? [], files);
+    const { files, notifications } = this.#page.language.t;
+    const body =
+      describeSystemPost(post, author, this.#page.language, (user) => people?.label(user) ?? user.name) ??
+      (plain(post.text) || describeFiles(post.files ?? [], files));
     if (body === before) return true;
     return notify({
       title: conversation.kind === "direct" ? author : notifications.shown.in(author, nameOf(conversation)),

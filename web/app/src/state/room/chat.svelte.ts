@@ -480,7 +480,7 @@ export class Chat {
     const entry: Entry = {
       ...rest,
       ...(!this.kept && this.mentions.resolve(post.text, from)),
-      kind: post.removed ? "removal" : kind === "call" ? "call" : "message",
+      kind: post.removed || post.readers ? "system" : kind === "call" ? "call" : "message",
       user: from.id,
       name: from.name,
       own: from.id === this.client.user?.id,

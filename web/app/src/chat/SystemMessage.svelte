@@ -1,19 +1,20 @@
 <script lang="ts">
   import { usePage, usePeople } from "../state/context";
+  import { describeSystemPost } from "../text/system-text";
   import type { Entry } from "../text/timeline";
   import Icon from "../ui/Icon.svelte";
 
-  /** The system message that a member was removed from a group chat. */
+  /** A system message about who can read the conversation. */
   let { entry, now }: { entry: Entry; now: number } = $props();
   const { language } = usePage();
   const people = usePeople();
-  const removed = $derived(entry.removed?.name ? people.label(entry.removed) : language.t.home.deletedUser);
+  const text = $derived(describeSystemPost(entry, people.label(entry), language, (user) => people.label(user)));
 </script>
 
-<p data-testid="removal-message" data-seq={entry.seq} data-key={entry.key}>
-  <Icon name="remove" size={18} />
+<p data-testid={entry.removed ? "removal-message" : "readers-message"} data-seq={entry.seq} data-key={entry.key}>
+  <Icon name={entry.removed ? "remove" : "people"} size={18} />
   <span>
-    {language.t.moderation.group.removed(people.label(entry), removed)}
+    {text}
     <time datetime={new Date(entry.time).toISOString()} title={language.when.exact(entry.time)}>
       {language.when.short(entry.time, now)}
     </time>
