@@ -161,7 +161,12 @@ func (q *question) answerUnplaced(reason error) error {
 }
 
 // recipientOf gathers the facts about a user whom an action reaches.
-func (c *Checker) recipientOf(who caller.Viewer, seat caller.Seat, rule policy.Rule, on caller.Target) policy.Recipient {
+func (c *Checker) recipientOf(
+	who caller.Viewer,
+	seat caller.Seat,
+	rule policy.Rule,
+	on caller.Target,
+) policy.Recipient {
 	to := policy.Recipient{Approach: on.Approach}
 	if rule.Grant&policy.Whispering != 0 || on.Approach == policy.OwnGroupChat { // it takes the room's lock
 		to.Distant = seat == nil || seat.RoomWith(on.Recipient) == ""

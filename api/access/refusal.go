@@ -21,7 +21,8 @@ func (q *question) answer() error {
 	refusal := wire.Forbidden("%s", q.reason(verdict))
 	refusal.Data.Banned = verdict == policy.BannedFromServer || verdict == policy.BannedFromRoom
 	refusal.Data.ServerMuted = verdict == policy.Muted || verdict == policy.InTextRoom
-	refusal.Data.Blocked = verdict == policy.BlockedByEither || verdict == policy.Refused // clients know how to report a block
+	refusal.Data.Blocked = verdict == policy.BlockedByEither ||
+		verdict == policy.Refused // clients know how to report a block
 	refusal.Data.Newcomer = verdict == policy.NewcomerPaused
 	if verdict == policy.InTimeout {
 		refusal.Data.TimeoutUntil = q.timeout.Until

@@ -50,7 +50,12 @@ func (t *Table) IssuedBy(ctx context.Context, user string) ([]Grant, error) {
 
 // InvitationsUsedBy returns the working invitations that a user has come by.
 func (t *Table) InvitationsUsedBy(ctx context.Context, user string) ([]Grant, error) {
-	all, err := t.list(ctx, nil, `room IN (SELECT u.room FROM grant_users u JOIN people p ON p.key = u.person WHERE p.id = $1)`, user)
+	all, err := t.list(
+		ctx,
+		nil,
+		`room IN (SELECT u.room FROM grant_users u JOIN people p ON p.key = u.person WHERE p.id = $1)`,
+		user,
+	)
 	if err != nil {
 		return nil, err
 	}

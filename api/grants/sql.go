@@ -68,8 +68,12 @@ func MarkUnlisted(ctx context.Context, q storage.Querier, room string) error {
 	if err := insert(ctx, q, Grant{Kind: Invitation, ID: allInvitations, Room: room}, ""); err != nil {
 		return err
 	}
-	if _, err := q.ExecContext(ctx,
-		`UPDATE grants SET uses = 1 WHERE room = $1 AND id = $2 AND revoked_at <> 0`, room, allInvitations); err != nil {
+	if _, err := q.ExecContext(
+		ctx,
+		`UPDATE grants SET uses = 1 WHERE room = $1 AND id = $2 AND revoked_at <> 0`,
+		room,
+		allInvitations,
+	); err != nil {
 		return fmt.Errorf("mark unlisted invitations: %w", err)
 	}
 	return nil

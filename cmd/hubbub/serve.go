@@ -324,7 +324,10 @@ func announce(
 	if !deps.awaitReady(ctx) {
 		return
 	}
-	if err := errors.Join(err, publicLn.announce(ctx, stdout, listening, front.NeedsInvitation(firstRoom))); err != nil {
+	if err := errors.Join(
+		err,
+		publicLn.announce(ctx, stdout, listening, front.NeedsInvitation(firstRoom)),
+	); err != nil {
 		log.Warn("failed to print server URL", "err", err)
 	}
 	link, err := front.FirstOwner(ctx)

@@ -164,6 +164,24 @@ func TestOneSettingForAServerBehindAProxy(t *testing.T) {
 		"https://voice.example.org/r/tea#token=")
 }
 
+func TestStartupLinkOpensNoPrivateRoom(t *testing.T) {
+	t.Parallel()
+	flags := []string{"--public-url=voice.example.org", "--media-ip=127.0.0.1", "--data=" + t.TempDir()}
+	s := cli.StartServer(t, nil, flags...)
+	_, token, _ := strings.Cut(s.Invitation(), "#token=")
+	s.URL = "http://" + s.Await(&s.Stderr, `"listen":"([^"]+)"`)
+	guest := s.Connect(t, client.ConnectParams{Token: token, Name: "Gus"}).In("veranda")
+	guest.MustLeaveRoom()
+
+	s.Owner(t, s.OwnersLink()).MustMakeRoom("veranda", client.RoomSettings{Enter: new("invited")})
+	assert.Equal(t, http.StatusForbidden, guest.ErrorCode("join", map[string]any{"room": "veranda"}))
+	s.Signal(syscall.SIGTERM)
+
+	s = cli.StartServer(t, nil, flags...)
+	s.Signal(syscall.SIGTERM)
+	assert.NotContains(t, s.Stdout.String(), "#token=")
+}
+
 func TestSignalsShutDown(t *testing.T) {
 	t.Parallel()
 	for _, sig := range []syscall.Signal{syscall.SIGTERM, syscall.SIGINT} {

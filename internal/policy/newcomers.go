@@ -11,8 +11,25 @@ func (a Action) IsPosting() bool { return slices.Contains(posting, a) }
 // whilePaused is what a paused newcomer may do beyond what a timeout leaves: use their voice, and keep order. A request
 // among these that publishes text or adds a member also needs Write.
 var whilePaused = []Action{
-	Speak, VoiceWhisper, PlaySounds, Record, Stream, UnmuteStream, Broadcast, ViewBroadcast, SeePIN, CallPhones,
-	Moderate, MuteInRoom, Promote, ManageRoom, AssignRoles, RemoveRoom, ModerateMessages, SkipSlowMode, RemoveFromGroupChat,
+	Speak,
+	VoiceWhisper,
+	PlaySounds,
+	Record,
+	Stream,
+	UnmuteStream,
+	Broadcast,
+	ViewBroadcast,
+	SeePIN,
+	CallPhones,
+	Moderate,
+	MuteInRoom,
+	Promote,
+	ManageRoom,
+	AssignRoles,
+	RemoveRoom,
+	ModerateMessages,
+	SkipSlowMode,
+	RemoveFromGroupChat,
 	ReviewRoomReports,
 }
 

@@ -273,9 +273,13 @@ func TestUpgradeLeavesTheNewRoomSettingsOff(t *testing.T) {
 		database.Exec(t, old, `UPDATE room_changes SET last = 1`)
 		require.NoError(t, old.Close())
 
-		stored, err := storage.ReadValue(t.Context(), database.Open(t, at), func(q storage.Querier) (roomdb.Changes, error) {
-			return roomdb.Since(t.Context(), q, 0)
-		})
+		stored, err := storage.ReadValue(
+			t.Context(),
+			database.Open(t, at),
+			func(q storage.Querier) (roomdb.Changes, error) {
+				return roomdb.Since(t.Context(), q, 0)
+			},
+		)
 		require.NoError(t, err)
 		require.Len(t, stored.Rooms, 1)
 		tea := stored.Rooms[0]

@@ -56,8 +56,8 @@ func (c *community) cast(placeholder string, u *user) *user {
 func restoredStories() map[string]story {
 	return map[string]story{
 		"a host creates 251 invitations": func(c *community) bool {
-			host := c.tokenUser(c.unique("host"), nil)
-			return c.all(host, `make_room {"name":"NAME","enter":"members"}`) &&
+			host := c.tokenUser(c.unique("host"), testclient.Grants{"role": "host"})
+			return c.all(c.owner, `make_room {"name":"NAME","enter":"members"}`) &&
 				c.all(host, slices.Repeat([]string{`invite {"room":"NAME"}`}, 251)...)
 		},
 		"a second connection joins the call that the first has placed": func(c *community) bool {
@@ -69,8 +69,15 @@ func restoredStories() map[string]story {
 			return c.all(media, `join {"room":"CALL_ROOM"}`, `hangup {"call":"CALL"}`)
 		},
 		"the next user of an empty room is not in the last one's recording": func(c *community) bool {
-			first, next := c.tokenUser(c.unique("first"), nil), c.tokenUser(c.unique("next"), nil)
-			return c.all(first, `make_room {"name":"NAME"}`, `join {"room":"NAME"}`, `record {"recording":true}`, "leave") &&
+			next := c.tokenUser(c.unique("next"), nil)
+			return c.all(
+				c.owner,
+				"leave",
+				`make_room {"name":"NAME"}`,
+				`join {"room":"NAME"}`,
+				`record {"recording":true}`,
+				"leave",
+			) &&
 				!c.shows(next, `join {"room":"NAME"}`, `"recording":`)
 		},
 		"a host keeps the role through her own group": func(c *community) bool {
@@ -87,7 +94,11 @@ func correctedStories() map[string]story {
 	return map[string]story{
 		"a purge deletes in a room that excludes the moderator": func(c *community) bool {
 			author := c.cast("AUTHOR", c.account(c.unique("author"), "member"))
-			c.values["CLOSED"] = c.field(author, `make_room {"name":"NAME","enter":"invited","excludeModerators":true}`, "conversation")
+			c.values["CLOSED"] = c.field(
+				author,
+				`make_room {"name":"NAME","enter":"invited","excludeModerators":true}`,
+				"conversation",
+			)
 			return c.all(author, `post {"conversation":"CLOSED","text":"hello"}`) &&
 				c.shows(c.moderator, `purge_messages {"user":"AUTHOR","since":0}`, `"deleted":1`)
 		},
@@ -99,8 +110,11 @@ func correctedStories() map[string]story {
 		},
 		"a private room takes a user who refuses group chats": func(c *community) bool {
 			shy := c.cast("SHY", c.account(c.unique("shy"), "member"))
-			return c.all(shy, `set_privacy {"refuseGroups":true}`) && c.all(c.bystander,
-				`make_room {"name":"NAME","enter":"invited"}`, `set_room_role {"room":"NAME","user":"SHY","role":"speaker"}`)
+			return c.all(shy, `set_privacy {"refuseGroups":true}`) && c.all(
+				c.bystander,
+				`make_room {"name":"NAME","enter":"invited"}`,
+				`set_room_role {"room":"NAME","user":"SHY","role":"speaker"}`,
+			)
 		},
 		"a mention reaches a user outside the token's contacts": func(c *community) bool {
 			sender := c.tokenUser(c.unique("sender"), testclient.Grants{"contacts": []string{}})
@@ -129,6 +143,9 @@ func correctedStories() map[string]story {
 		"a guest who signs up loses the room of their invitation": func(c *community) bool {
 			c.must(c.owner, `make_room {"name":"NAME","enter":"invited"}`)
 			token := c.field(c.owner, `invite {"room":"NAME"}`, "token")
+			if token == "0" { // the first release has no such invitations
+				return false
+			}
 			guest := &user{http: c.HTTPClient("")}
 			guest.socket = c.Connect(c.t, client.ConnectParams{Token: token, Name: "Guest", Conversations: true})
 			c.call(c.owner, `room_access {"room":"NAME"}`) // waits until the use is stored

@@ -117,7 +117,11 @@ func (s *Service) roomAccess(ctx context.Context, c caller.Caller, in accessPara
 		ways = slices.DeleteFunc(ways, func(g grants.Grant) bool { // those to an earlier room of this name
 			return g.Kind == grants.Invitation && !s.admits(guestBy(g, "guest"), in.Room)
 		})
-		result := accessResult{Everyone: s.everyoneIn(in.Room), Tokens: s.cfg.Tokens.HaveTokens(), Webhooks: s.cfg.Webhooks}
+		result := accessResult{
+			Everyone: s.everyoneIn(in.Room),
+			Tokens:   s.cfg.Tokens.HaveTokens(),
+			Webhooks: s.cfg.Webhooks,
+		}
 		if result.Unlisted, err = s.cfg.Grants.HasUnlisted(ctx, in.Room); err != nil {
 			return nil, err
 		}

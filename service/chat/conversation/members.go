@@ -215,7 +215,12 @@ func (s *membership) announceAdditions(ctx context.Context, c caller.Caller, bef
 	earlier, sc := scopeOf(before).users, scopeOf(now)
 	for _, user := range sc.users {
 		if !slices.Contains(earlier, user) {
-			s.postReadersChange(ctx, now.ID, sc, module.ReadersChange{By: c.Identity, Kind: module.ReaderAdded, User: user})
+			s.postReadersChange(
+				ctx,
+				now.ID,
+				sc,
+				module.ReadersChange{By: c.Identity, Kind: module.ReaderAdded, User: user},
+			)
 		}
 	}
 }

@@ -26,7 +26,12 @@ func (s *Service) Module(network func(*http.Request) netip.Prefix) module.Module
 				wire.LargeResponse,
 			),
 			caller.Serve[conversationResult]("open_conversation", policy.Read, s.membership.open, wire.UsesDatabase),
-			caller.Serve[conversationResult]("change_conversation", policy.Read, s.membership.change, wire.UsesDatabase),
+			caller.Serve[conversationResult](
+				"change_conversation",
+				policy.Read,
+				s.membership.change,
+				wire.UsesDatabase,
+			),
 			caller.Serve[postsResult]("posts", policy.Read, s.Reading.read, wire.UsesDatabase, wire.LargeResponse),
 			// post waits for the connection's earlier messages and has its own rate limit.
 			caller.Serve[postedObject]("post", policy.Write, s.Sending.post),
@@ -42,7 +47,13 @@ func (s *Service) Module(network func(*http.Request) netip.Prefix) module.Module
 			caller.Serve[struct{}]("read", policy.Read, s.Reading.markRead, wire.UsesDatabase),
 			caller.Serve[struct{}]("read_all", policy.Read, s.Reading.readAll, wire.UsesDatabase),
 			caller.Serve[conversationResult]("mark_unread", policy.Read, s.Reading.markUnread, wire.UsesDatabase),
-			caller.Serve[mentionsResult]("mentions", policy.Read, s.Reading.mentions, wire.UsesDatabase, wire.LargeResponse),
+			caller.Serve[mentionsResult](
+				"mentions",
+				policy.Read,
+				s.Reading.mentions,
+				wire.UsesDatabase,
+				wire.LargeResponse,
+			),
 			caller.Serve[struct{}]("typing", policy.Write, s.editor.typing, wire.UsesDatabase),
 			caller.Serve[struct{}]("looking", policy.Read, s.Reading.looking, wire.UsesDatabase, wire.NeedsConnection),
 			caller.Serve[postsResult]("search", policy.Read, s.Reading.search, wire.UsesDatabase, wire.LargeResponse),

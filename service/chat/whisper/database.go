@@ -115,9 +115,14 @@ func (in *Database) trim(ctx context.Context, q storage.Querier, added []Whisper
 	for target, n := range counts {
 		for ; n > in.limits.PerUser && err == nil; n-- {
 			var payer string
-			payer, err = storage.One[string](ctx, q, `DELETE FROM whispers WHERE number = (SELECT min(number) FROM whispers
+			payer, err = storage.One[string](
+				ctx,
+				q,
+				`DELETE FROM whispers WHERE number = (SELECT min(number) FROM whispers
 				WHERE settled = 0 AND target = $1 AND number < (SELECT max(number) FROM whispers WHERE settled = 0 AND target = $1)
-				GROUP BY payer ORDER BY count(*) DESC, min(number) LIMIT 1) RETURNING payer`, target)
+				GROUP BY payer ORDER BY count(*) DESC, min(number) LIMIT 1) RETURNING payer`,
+				target,
+			)
 			isOwn := func(w Whisper) bool { return w.Refusable && w.To == target && w.payer() == payer }
 			if err == nil && slices.ContainsFunc(added, isOwn) {
 				return ErrFull

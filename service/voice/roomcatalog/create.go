@@ -114,7 +114,10 @@ func (r *Editor) create(ctx context.Context, settings roomdb.Settings, from prom
 		return makeRoomResult{}, err
 	}
 	r.log.Info("persistent room created", "room", made.Name, "by", c.User.ID)
-	missing := errors.Join(from.store(ctx, stored), r.importServerMutes(ctx, made.Name, stored.Key, c.Writer(), from.rules.Mutes))
+	missing := errors.Join(
+		from.store(ctx, stored),
+		r.importServerMutes(ctx, made.Name, stored.Key, c.Writer(), from.rules.Mutes),
+	)
 	if err := r.mirror.Publish(ctx); err != nil {
 		return makeRoomResult{}, err
 	}
@@ -127,7 +130,11 @@ func (r *Editor) create(ctx context.Context, settings roomdb.Settings, from prom
 		return makeRoomResult{}, err
 	}
 	if from.isOccupied() {
-		r.announce(ctx, e, module.ReadersChange{By: c.Identity, Kind: module.RoomPromoted, Enter: e.Enter, Keep: e.Keep})
+		r.announce(
+			ctx,
+			e,
+			module.ReadersChange{By: c.Identity, Kind: module.RoomPromoted, Enter: e.Enter, Keep: e.Keep},
+		)
 	}
 	return makeRoomResult{Room: roomOnWire(e, e.role(c.User.ID)), Incomplete: missing != nil}, nil
 }
@@ -149,7 +156,12 @@ func store(ctx context.Context, q storage.Querier, made roomdb.Room, from promot
 			return module.StoredRoom{}, err
 		}
 	}
-	if err := roomdb.AppendLog(ctx, q, key, roomdb.AuditRecord{By: creator, Action: "make", At: made.CreatedAt}); err != nil {
+	if err := roomdb.AppendLog(
+		ctx,
+		q,
+		key,
+		roomdb.AuditRecord{By: creator, Action: "make", At: made.CreatedAt},
+	); err != nil {
 		return module.StoredRoom{}, err
 	}
 	conversation, err := roomdb.ConversationOf(ctx, q, key)

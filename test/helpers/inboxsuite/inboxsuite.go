@@ -39,11 +39,12 @@ func Run(t *testing.T, open Opener) {
 	runInbox(t, open, inboxLimits, map[string]func(in *Fixture){
 		"keeps order and content": inboxKeepsOrder,
 		"settles once":            inboxSettlesOnce,
-		"limits a user, evicting the heaviest sender first": inboxBoundsUser,
-		"expires old whispers":                              inboxExpires,
-		"deduplicates":                                      inboxDeduplicates,
-		"expires settled whispers":                          inboxForgetsSettled,
-		"keeps the order when the clock is set back":        inboxClockSetBack,
+		"limits a user, evicting the heaviest sender first":       inboxBoundsUser,
+		"refuses the heaviest sender if they wait for the result": inboxRefusesHeaviest,
+		"expires old whispers":                                    inboxExpires,
+		"deduplicates":                                            inboxDeduplicates,
+		"expires settled whispers":                                inboxForgetsSettled,
+		"keeps the order when the clock is set back":              inboxClockSetBack,
 	})
 }
 
@@ -178,6 +179,21 @@ func inboxBoundsUser(in *Fixture) {
 	in.Send("cleo", "", "ben", "c2")
 	in.Send("cleo", "", "ben", "c3")
 	in.WantPending("ben", "m8", "a2", "c1", "c2", "c3")
+}
+
+func inboxRefusesHeaviest(in *Fixture) {
+	store := func(from, id string) error {
+		w := NewWhisper("cleo", id)
+		w.From, w.Refusable = from, true
+		_, err := in.Store(in.t.Context(), w)
+		return err
+	}
+	in.MustStore("cleo", "1", "2", "3", "4", "5")
+	require.ErrorIs(in.t, store("ana", "6"), whisper.ErrFull)
+	require.NoError(in.t, store("ana", "5"), "a repetition")
+	in.WantPending("cleo", "1", "2", "3", "4", "5")
+	require.NoError(in.t, store("ben", "b"))
+	in.WantPending("cleo", "2", "3", "4", "5", "b")
 }
 
 // inboxSpace fits about 30 short whispers.

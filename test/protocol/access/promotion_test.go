@@ -151,7 +151,8 @@ func TestChangesOfReadersGetALineInTheChat(t *testing.T) {
 			"boss: group_added",
 		}, postsIn(boss, "room-true"))
 
-		chat := ann.must("open_conversation", object{"users": []string{boss.id}, "name": "Plans"}).field("conversation", "id")
+		chat := ann.must("open_conversation", object{"users": []string{boss.id}, "name": "Plans"}).
+			field("conversation", "id")
 		ann.must("change_conversation", object{"conversation": chat, "add": []string{bob.id}, "announce": true})
 		read := func() string { return boss.must("posts", object{"conversation": chat}).field("posts") }
 		assert.Contains(t, read(), "Added bob")

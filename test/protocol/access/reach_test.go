@@ -62,9 +62,17 @@ func TestWhisperScopeHoldsInGroupChatsAndEdits(t *testing.T) {
 
 		for _, id := range []string{direct, own} {
 			assert.Equal(t, http.StatusForbidden, ada.call("post", object{"conversation": id, "text": "hi"}).Code)
-			assert.Equal(t, http.StatusForbidden, ada.call("edit", object{"conversation": id, "seq": 1, "text": "ho"}).Code)
+			assert.Equal(
+				t,
+				http.StatusForbidden,
+				ada.call("edit", object{"conversation": id, "seq": 1, "text": "ho"}).Code,
+			)
 		}
-		assert.Equal(t, http.StatusForbidden, ada.call("change_conversation", object{"conversation": own, "name": "Hey"}).Code)
+		assert.Equal(
+			t,
+			http.StatusForbidden,
+			ada.call("change_conversation", object{"conversation": own, "name": "Hey"}).Code,
+		)
 		ada.must("post", object{"conversation": his, "text": "he has asked for it"})
 	})
 }
@@ -73,7 +81,12 @@ func TestTokenLooksUpOnlyUsersThatItCanMeet(t *testing.T) {
 	inprocess.Test(t, scenario.TokensAndGuests, func(t *testing.T, s *inprocess.Server) {
 		at, boss := unchecked(s), newOwner(t, s)
 		boss.must("make_room", object{"name": tea})
-		ada := newTokenUser(t, at, "ada", testclient.Grants{"room": tea, "whisper": "room", "call": false, "list": false})
+		ada := newTokenUser(
+			t,
+			at,
+			"ada",
+			testclient.Grants{"room": tea, "whisper": "room", "call": false, "list": false},
+		)
 		bob := newTokenUser(t, at, "bob", nil)
 		time.Sleep(spread)
 		finds := func() bool { return ada.must("people", object{"users": []string{bob.id}}).field("people") != "[]" }
@@ -115,7 +128,10 @@ func TestServerWidePurgeSparesARoomThatExcludesTheModerator(t *testing.T) {
 		ann, mod := newAccount(t, unchecked(s), "ann", ""), newAccount(t, unchecked(s), "mod", "")
 		boss.must("change_person", object{"user": mod.id, "role": "moderator"})
 		for _, room := range []object{{"name": "open"}, {"name": tea, "enter": "invited", "excludeModerators": true}} {
-			ann.must("post", object{"conversation": ann.must("make_room", room).field("room", "conversation"), "text": "hi"})
+			ann.must(
+				"post",
+				object{"conversation": ann.must("make_room", room).field("room", "conversation"), "text": "hi"},
+			)
 		}
 		assert.Equal(t, "1", mod.must("purge_users", object{"users": []string{ann.id}, "since": 0}).field("deleted"))
 		assert.Equal(t, []string{"ann: hi"}, postsIn(ann, tea))
@@ -131,6 +147,10 @@ func TestAccessListsAMemberWhoseGiverIsBanned(t *testing.T) {
 		boss.must("set_room_role", object{"room": tea, "user": ann.id, "role": host})
 		ann.must("set_room_role", object{"room": tea, "user": bob.id, "role": speaker})
 		boss.must("set_room_role", object{"room": tea, "user": ann.id, "role": banned})
-		assert.Regexp(t, `"name":"bob"[^}]*}[^}]*"suspended":true`, boss.must("room_access", object{"room": tea}).field("readers"))
+		assert.Regexp(
+			t,
+			`"name":"bob"[^}]*}[^}]*"suspended":true`,
+			boss.must("room_access", object{"room": tea}).field("readers"),
+		)
 	})
 }

@@ -219,7 +219,11 @@ func TestNarrowingRemovesThosePresentOnlyOnRequest(t *testing.T) {
 		boss.must("make_room", object{"name": tea, "enter": "members"})
 		time.Sleep(spread)
 		require.True(t, guest.isConnected())
-		require.Contains(t, boss.must("room_access", object{"room": tea}).field("readers"), `"reason":"present","role":"host"`)
+		require.Contains(
+			t,
+			boss.must("room_access", object{"room": tea}).field("readers"),
+			`"reason":"present","role":"host"`,
+		)
 
 		boss.must("change_room", object{"room": tea, "removeUnadmitted": true})
 		guest.session.WantClosed(client.CloseRemoved)
@@ -234,7 +238,11 @@ func TestInvitedGuestKeepsTheRoomAsAnAccount(t *testing.T) {
 		guest.must("join", object{"room": tea})
 		time.Sleep(spread)
 		account := object{"login": "gus", "password": password, "name": "Gus", "resume": guest.session.Hello.Resume}
-		r := (&user{t: t, at: unchecked(a)}).request(http.MethodPost, "/v1/account/sign_up", string(wire.Encode(account)))
+		r := (&user{t: t, at: unchecked(a)}).request(
+			http.MethodPost,
+			"/v1/account/sign_up",
+			string(wire.Encode(account)),
+		)
 		require.True(t, r.ok(), r)
 		time.Sleep(spread)
 
