@@ -14,7 +14,9 @@ type JoinRequest struct {
 	// RoleFixed means that the role comes from a token. Such a participant is never promoted
 	// automatically. Hosts may still change the role.
 	RoleFixed bool
-	Muted     bool
+	// DefaultSince is set if Role is a persistent room's default, to when that default last changed.
+	DefaultSince time.Time `json:",omitzero"`
+	Muted        bool
 	// Origin is an opaque identifier of the user's address. A moderation decision about a guest (without RoleFixed)
 	// applies to all guests from that address. It is empty for widely shared addresses.
 	Origin string
@@ -45,6 +47,17 @@ func (j JoinRequest) guestOrigin() string {
 
 // bypassesLock reports whether the user may join a locked room, which requires the right to unlock it.
 func (j JoinRequest) bypassesLock() bool { return j.Admin || j.RoleFixed && j.Role == Host }
+
+// SparesRoleIn reports whether a resume must not lower a participant's role, because the request has only a default that
+// is newer than their visit. It never spares who has joined with the right to be a host.
+func (j JoinRequest) SparesRoleIn(r *Room) bool {
+	m, isPresent := r.byUser[j.User]
+	if !isPresent || m.granted == Host || j.DefaultSince.IsZero() {
+		return false
+	}
+	isLower := j.Role == Listener && m.Role != Listener || j.Role == Speaker && m.Role == Host
+	return isLower && !m.JoinedAt.After(j.DefaultSince)
+}
 
 // Admissible checks whether a user could join now, so that the caller can skip expensive work. It fails with ErrBanned,
 // ErrAddressBanned, ErrLocked or ErrFull. A user already in the room may always rejoin.

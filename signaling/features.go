@@ -93,6 +93,8 @@ type Catalog interface {
 	Admit(name string, who identity.Identity, network netip.Prefix) error
 	// RoleFor returns the role that a user joins a persistent room with, or false for an ephemeral room.
 	RoleFor(name string, who identity.Identity) (room.Role, bool)
+	// DefaultSince returns when the room's default role last changed, or zero if the user's role is not that default.
+	DefaultSince(name string, who identity.Identity) time.Time
 	// IsPersistent reports whether a room is stored.
 	IsPersistent(name string) bool
 	// Redeem stores a user's access to an invitation's room, unless they were removed from it since, or have it,

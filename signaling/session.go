@@ -130,6 +130,9 @@ func (ss *Sessions) JoinRequest(name string, who identity.Identity, from netip.P
 		j.Role, j.RoleFixed = room.Speaker, true // both are equals in a call
 	} else if role, persistent := ss.catalog.RoleFor(name, who); persistent {
 		j.Role, j.RoleFixed = role, !who.Guest
+		if j.RoleFixed {
+			j.DefaultSince = ss.catalog.DefaultSince(name, who)
+		}
 	}
 	return j
 }

@@ -225,8 +225,12 @@ func (t *Table) CheckInvitation(claims identity.Grants, action policy.Action) er
 // Opens reports whether claims are for a room that was created at some time. An invitation from before then is only if a
 // host has kept it since.
 func (t *Table) Opens(claims identity.Grants, room string, created time.Time) bool {
-	return claims.Names(room, created) ||
-		claims.Room == room && t.decisionAt(ref{room, claims.ID}).KeptAt > created.UnixMilli()
+	return claims.Names(room, created) || claims.Room == room && t.WasKept(claims, created)
+}
+
+// WasKept reports whether a host has explicitly kept an invitation after a time.
+func (t *Table) WasKept(claims identity.Grants, after time.Time) bool {
+	return t.decisionAt(ref{claims.Room, claims.ID}).KeptAt > after.UnixMilli()
 }
 
 // Works reports whether a grant admits new bearers.

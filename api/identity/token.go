@@ -79,7 +79,7 @@ type Grants struct {
 	ID string `json:"id,omitempty"`
 	// Created is when an invitation was signed, in Unix milliseconds, or 0 for one of an earlier release.
 	Created int64 `json:"created,omitempty"`
-	// NotPrivate keeps an invitation from opening a private room. Its issuer has not chosen the room's readers.
+	// NotPrivate keeps an invitation from opening a private room, unless a host keeps it. Its issuer has not chosen the room's readers.
 	NotPrivate bool `json:"notPrivate,omitempty"`
 	// From is the ID of Via's invitation.
 	From string `json:"from,omitempty"`

@@ -79,6 +79,7 @@ func TestMigrationKeepsRoomsWithoutTitles(t *testing.T) {
 			LockedAt:     time.UnixMilli(2000),
 			CreatedAt:    time.UnixMilli(1000),
 			EnterAt:      time.UnixMilli(1000),
+			SpeakAt:      time.UnixMilli(1000),
 			Settings: roomdb.Settings{
 				Topic:  "Chapter 4",
 				Enter:  "members",

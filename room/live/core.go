@@ -9,6 +9,7 @@ import (
 	"hubbub/cluster/link"
 	"hubbub/cluster/node"
 	"hubbub/cluster/ownership"
+	"hubbub/room"
 	"hubbub/room/replica"
 	"hubbub/room/replication"
 )
@@ -67,6 +68,7 @@ func (r *liveRoom) stopCore() {
 
 // checkCommand refuses what the replica cannot judge by itself.
 func (r *liveRoom) checkCommand(latest *replica.Replica, c *replica.Command) error {
+	spareRole(latest.Room(), c)
 	switch {
 	case c.Kind == replica.ChangeKey && r.core().HasFollowerBefore(c.Kind.Generation()):
 		return errOlderNode // its clients would not learn of the change
@@ -76,6 +78,16 @@ func (r *liveRoom) checkCommand(latest *replica.Replica, c *replica.Command) err
 		return ConflictError("a node of an earlier release serves this room")
 	}
 	return nil
+}
+
+// spareRole keeps a resume or renewal from applying a newer default role. It changes the command and not the model, so that the
+// replicas of every release agree on the result.
+func spareRole(model *room.Room, c *replica.Command) {
+	if c.Join != nil && c.Join.Request.SparesRoleIn(model) {
+		spared := *c.Join
+		spared.Request.RoleFixed = false
+		c.Join = &spared
+	}
 }
 
 // step gives the core an input: now, or after the step that is running. The room must be locked.

@@ -1576,6 +1576,8 @@ type RoomPerson struct {
 	By User `json:"by"`
 	// Unix time in milliseconds.
 	Time int64 `json:"time"`
+	// The role was given with `moderate`, and gives no access to a private room.
+	VisitOnly bool `json:"visitOnly"`
 }
 
 // RoomSettings is the protocol's RoomChanges. The new value of each changed setting. It is also the params of make_room

@@ -53,6 +53,8 @@ type readerObject struct {
 	Inactive bool `json:"inactive,omitempty"`
 	// Whoever gave the role is banned from the room. The user has this access again once that ban is lifted.
 	Suspended bool `json:"suspended,omitempty"`
+	// The role was given with `moderate`, and gives no access once the room is private.
+	VisitOnly bool `json:"visitOnly,omitempty"`
 	// The name of the group that gives the role.
 	Group string `json:"group,omitempty"`
 	// The user who gave the role.
@@ -210,6 +212,7 @@ func (s *Service) readersOf(
 	}
 	s.cfg.Catalog.EachMember(name, func(user, role, by, group string) {
 		r := readerObject{Reason: byRole, Role: role, By: by, Group: group}
+		r.VisitOnly = s.cfg.Catalog.IsVisitOnly(name, user)
 		if group != "" {
 			r.Reason = byGroup
 		}

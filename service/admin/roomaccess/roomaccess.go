@@ -39,6 +39,8 @@ type Catalog interface {
 	ExcludesModerators(name string) bool
 	// EachMember calls f for each role in a room: first users' own with who gave them, then those through a group.
 	EachMember(name string, f func(user, role, by, group string))
+	// IsVisitOnly reports whether a user's role gives no access to a private room.
+	IsVisitOnly(name, user string) bool
 	// IsHeldOut reports whether a user's role gives no access while whoever gave it is banned.
 	IsHeldOut(name, user string) bool
 	// CheckAmongHosts returns an error if giving a user a role, or none, is more than one host may do to another.

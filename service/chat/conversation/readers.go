@@ -62,6 +62,7 @@ func (s *core) postReadersChange(ctx context.Context, id postdb.ID, sc scope, ch
 			Text:         describeReaders(readers),
 			Readers:      &readers,
 			Automatic:    true,
+			Follow:       sc.kind == postdb.Room && followsAll(change.By),
 			Tag:          &pendingPost{service: s, scope: sc},
 		}).Wait(ctx)
 	}
@@ -99,7 +100,7 @@ func describeReaders(r postdb.Readers) string {
 func describeEnter(enter string) string {
 	switch enter {
 	case "link":
-		return "Anyone with the link can read this room."
+		return "Everyone on the server, and anyone with the link, can read this room."
 	case "members":
 		return "All server members can read this room."
 	}

@@ -101,13 +101,12 @@ func (s *RoomChat) Import(ctx context.Context, conversation int64, messages []ro
 			from.Name = m.Name
 		}
 		appending = append(appending, s.store.Append(postdb.Draft{
-			Conversation: postdb.ID(
-				conversation,
-			),
-			From:  from,
-			Text:  m.Text,
-			Time:  m.Time,
-			Nonce: "\x01imported " + m.ID,
+			Conversation: postdb.ID(conversation),
+			From:         from,
+			Text:         m.Text,
+			Time:         m.Time,
+			Imported:     true,
+			Nonce:        "\x01imported " + m.ID,
 		}))
 	}
 	for _, one := range appending {

@@ -55,11 +55,21 @@ func levelOfEnter(enter string) policy.Level {
 func (e *entry) isNamedBy(claims identity.Grants) bool {
 	switch {
 	case claims.NotPrivate && e.Enter == EnterInvited:
-		return false
+		return e.wasKept(claims)
 	case claims.ID == "" || e.cfg == nil:
 		return claims.Names(e.Name, e.invitationsSince())
 	}
 	return e.cfg.Grants.Opens(claims, e.Name, e.invitationsSince())
+}
+
+// wasKept reports whether a host has chosen to keep an invitation, when the room was narrowed or promoted.
+func (e *entry) wasKept(claims identity.Grants) bool {
+	if claims.Room != e.Name || e.cfg == nil {
+		return false
+	}
+	wasPromotedAsPrivate := !e.LinksSince.IsZero() && e.EnterAt.Equal(e.CreatedAt)
+	return wasPromotedAsPrivate && claims.Created <= e.CreatedAt.UnixMilli() ||
+		e.cfg.Grants.WasKept(claims, e.invitationsSince())
 }
 
 // invitationsSince returns the time before which an invitation was for another room of this name.

@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"slices"
 	"sync/atomic"
+	"time"
 
 	"hubbub/api/identity"
 	"hubbub/room"
@@ -104,6 +105,20 @@ func (r *Catalog) RoleFor(name string, who identity.Identity) (room.Role, bool) 
 		return role, true
 	}
 	return room.Speaker, true
+}
+
+// DefaultSince returns when a room's `speak` setting last changed, if that is what gives a user their role. It does not
+// block.
+func (r *Catalog) DefaultSince(name string, who identity.Identity) time.Time {
+	e := r.current.Load().byName[name]
+	if e == nil {
+		return time.Time{}
+	}
+	isAssigned := e.role(who.User.ID) != "" || e.people[who.User.ID].At.After(e.SpeakAt)
+	if isAssigned || who.Grants.Role == room.Listener {
+		return time.Time{}
+	}
+	return e.SpeakAt
 }
 
 // Policy returns a room's policy for [live.Config]. It is the zero value for an ephemeral room.

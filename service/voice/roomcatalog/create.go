@@ -10,7 +10,6 @@ import (
 	"hubbub/api/module"
 	"hubbub/api/wire"
 	"hubbub/internal/storage"
-	"hubbub/internal/storage/person"
 	"hubbub/room"
 	"hubbub/service/voice/roomcatalog/roomdb"
 	"hubbub/service/voice/voicewhisper"
@@ -26,12 +25,15 @@ type makeRoomParams struct {
 	// The invitations, listen link and PIN of an occupied ephemeral room keep working. It is the default with
 	// `enter: link`.
 	KeepLinks *bool `json:"keepLinks,omitempty"`
+	// The participants of the ephemeral room that the caller is in get a stored role where they need one to stay: accounts
+	// that are hosts, and those whom `enter` does not admit.
+	KeepParticipants bool `json:"keepParticipants,omitempty"`
 	settingsParams
 }
 
 type makeRoomResult struct {
 	Room roomObject `json:"room"`
-	// The room is persistent, but some of the chat, links or keys that it had could not be stored.
+	// The room is persistent, but some of the chat, links or keys that it had may not have been stored.
 	Incomplete bool `json:"incomplete,omitempty"`
 }
 
@@ -70,6 +72,8 @@ func (r *Editor) createRoom(ctx context.Context, c caller.Caller, in makeRoomPar
 		return nil, errExists
 	case in.KeepChat && c.Seat.Room() != name:
 		return nil, wire.Conflict("keepChat needs you to be in the room")
+	case in.KeepParticipants && c.Seat.Room() != name:
+		return nil, wire.Conflict("keepParticipants needs you to be in the room")
 	}
 	if err := r.charge(c.QuotaKey); err != nil {
 		return nil, err
@@ -87,6 +91,9 @@ func (r *Editor) createRoom(ctx context.Context, c caller.Caller, in makeRoomPar
 		})
 		if err != nil {
 			return nil, err
+		}
+		if in.KeepParticipants {
+			from.kept = r.rolesToKeep(from)
 		}
 		return r.create(ctx, settings, from)
 	}, nil
@@ -121,6 +128,10 @@ func (r *Editor) create(ctx context.Context, settings roomdb.Settings, from prom
 	if err := r.mirror.Publish(ctx); err != nil {
 		return makeRoomResult{}, err
 	}
+	r.demoteKeptHosts(ctx, from, stored.Key)
+	if from.KeepChat && !r.isKnownEverywhere(ctx, stored.Key) {
+		missing = errors.Join(missing, errUnreachableNode)
+	}
 	missing = errors.Join(missing, from.finish(ctx, stored))
 	if missing != nil {
 		r.log.Warn("failed to store all that an ephemeral room had", "room", made.Name, "err", missing)
@@ -151,8 +162,8 @@ func store(ctx context.Context, q storage.Querier, made roomdb.Room, from promot
 			return module.StoredRoom{}, err
 		}
 	}
-	for _, about := range from.decisions() {
-		if err := roomdb.Decide(ctx, q, key, person.Person{ID: about.User}, about.RoleOverride, creator); err != nil {
+	for _, about := range append(from.decisions(), from.kept...) {
+		if err := roomdb.Decide(ctx, q, key, about.Person, about.RoleOverride, creator); err != nil {
 			return module.StoredRoom{}, err
 		}
 	}

@@ -40,6 +40,13 @@ func (r *Catalog) EachMember(name string, f func(user, role, by, group string)) 
 	}
 }
 
+// IsVisitOnly reports whether a user's role was given during a visit, and so gives no access to a private room. It does
+// not block.
+func (r *Catalog) IsVisitOnly(name, user string) bool {
+	e := r.current.Load().byName[name]
+	return e != nil && e.people[user].VisitOnly && !e.isInvited(user)
+}
+
 // IsHeldOut reports whether a user's role gives no access while whoever gave it is banned. It does not block.
 func (r *Catalog) IsHeldOut(name, user string) bool {
 	e := r.current.Load().byName[name]

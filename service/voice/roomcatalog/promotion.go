@@ -7,15 +7,20 @@ import (
 	"time"
 
 	"hubbub/api/caller"
+	"hubbub/api/identity"
 	"hubbub/api/module"
 	"hubbub/api/wire"
+	"hubbub/cluster/rpc"
 	"hubbub/internal/policy"
+	"hubbub/internal/storage/person"
 	"hubbub/room"
 	"hubbub/service/voice/roomcatalog/roomdb"
 )
 
 // maxImported limits the decisions that a room takes over, in one transaction. The newest are kept.
 const maxImported = 500
+
+const confirmTimeout = time.Second
 
 // promotion is what a new persistent room takes over from the ephemeral room of its name, which may be empty.
 type promotion struct {
@@ -24,6 +29,7 @@ type promotion struct {
 	openedAt time.Time // zero if the room is empty
 	rules    room.Rules
 	carries  []module.Carry
+	kept     []importedDecision // the roles of participants
 }
 
 // beginPromotion checks that the caller may make a room persistent, and gathers what it has. An occupied room requires
@@ -94,7 +100,9 @@ func (p promotion) roomWith(s roomdb.Settings) roomdb.Room {
 type importedDecision struct {
 	roomdb.RoleOverride
 
-	User string
+	Person person.Person
+
+	wasHost bool
 }
 
 // decisions returns those that still matter once the room is empty.
@@ -113,9 +121,56 @@ func (p promotion) decisions() (found []importedDecision) {
 		default:
 			continue
 		}
-		found = append(found, importedDecision{override, d.User})
+		found = append(found, importedDecision{RoleOverride: override, Person: person.Person{ID: d.User}})
 	}
 	return found[max(0, len(found)-maxImported):]
+}
+
+// rolesToKeep returns the roles that the room's participants need in order to stay. Only accounts remain hosts.
+func (r *Editor) rolesToKeep(p promotion) (kept []importedDecision) {
+	for _, one := range p.By.Seat.Participants() {
+		account, _ := r.cfg.Account(one.User)
+		isGuest := account.Rank == 0 && identity.IsGuestID(one.User)
+		isHost := one.Role == room.Host
+		staysHost := isHost && account.Rank != 0
+		isKeptOut := p.Enter == EnterInvited || p.Enter == EnterMembers && isGuest
+		needsNoRole := one.User == p.By.User.ID || account.Rank >= policy.Moderator || identity.IsGatewayID(one.User)
+		if needsNoRole || !staysHost && !isKeptOut {
+			continue
+		}
+		last := r.cfg.Moderation.DecisionAbout(p.Room, one.User)
+		override := roomdb.RoleOverride{Role: string(one.Role), At: later(nowMillis(), last.Time), Rank: last.Rank}
+		if isHost && !staysHost {
+			override.Role = roleSpeaker
+		}
+		who := person.Person{ID: one.User, Name: one.Name, Guest: isGuest}
+		kept = append(kept, importedDecision{RoleOverride: override, Person: who, wasHost: isHost})
+	}
+	return kept[:min(len(kept), maxImported)]
+}
+
+// demoteKeptHosts applies the stored role of each host who was kept as a speaker.
+func (r *Editor) demoteKeptHosts(ctx context.Context, p promotion, key int64) {
+	for _, d := range p.kept {
+		if d.wasHost && d.Role != roleHost {
+			r.applyLive(ctx, p.Room, decisionOf(key, d.Person, d.RoleOverride, p.By.User.ID))
+		}
+	}
+}
+
+var errUnreachableNode = errors.New("a node is unreachable, and may have messages of its own")
+
+// isKnownEverywhere reports whether all nodes confirm that they have loaded a new room.
+func (r *Editor) isKnownEverywhere(ctx context.Context, key int64) bool {
+	ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
+	defer cancel()
+	unconfirmed := len(r.cfg.Nodes.Others()) + len(r.cfg.Nodes.Absent())
+	for _, page := range rpc.CallAll[catalogResponse](ctx, r.cfg.Nodes, kindCatalog, catalogRequest{After: key - 1}) {
+		if len(page.Rooms) > 0 && page.Rooms[0].Key == key {
+			unconfirmed--
+		}
+	}
+	return unconfirmed <= 0
 }
 
 func (p promotion) store(ctx context.Context, into module.StoredRoom) (err error) {

@@ -33,6 +33,8 @@ type personObject struct {
 	Suspended bool `json:"suspended,omitempty"`
 	// A higher rank has imposed this ban or demotion, so the caller cannot lift it.
 	Locked bool `json:"locked,omitempty"`
+	// The role was given with `moderate`, and gives no access to a private room.
+	VisitOnly bool `json:"visitOnly,omitempty"`
 }
 
 type roomPeopleParams struct {
@@ -67,6 +69,7 @@ func (r *Editor) roomPeople(ctx context.Context, c caller.Caller, in roomPeopleP
 				Time:      m.At.UnixMilli(),
 				Suspended: r.isSuspended(e, m.ID) || e.Enter == EnterInvited && e.bannedSponsors(m.ID) != nil,
 				Locked:    !policy.MayLift(rank, e.people[m.ID].Rank),
+				VisitOnly: m.Role != roleBanned && r.IsVisitOnly(e.Name, m.ID),
 			}
 		}
 		return roomPeopleResult{people, r.groupsOf(e), r.serverMutesOnWire(e, rank)}, nil

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -13,6 +14,7 @@ import (
 	"hubbub/server"
 	"hubbub/test/helpers/inprocess"
 	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/simnet"
 	"hubbub/test/helpers/testclient"
 )
 
@@ -119,7 +121,7 @@ func TestPromotedRoomKeepsItsChatOnRequest(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			withCohostedRoom(t, func(t *testing.T, r cohosted) {
-				r.boss.must("make_room", c.params)
+				require.Empty(t, r.boss.must("make_room", c.params).field("incomplete"))
 				r.ann.must("chat", object{"text": "again"})
 				time.Sleep(spread)
 				assert.Equal(t, c.want, postsIn(r.boss, tea))
@@ -127,6 +129,90 @@ func TestPromotedRoomKeepsItsChatOnRequest(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestKeptChatIsNotUnread(t *testing.T) {
+	withCohostedRoom(t, func(t *testing.T, r cohosted) {
+		r.boss.must("make_room", object{"name": tea, "keepChat": true, "announceReaders": true})
+		time.Sleep(spread)
+		unread := func(u *user) string {
+			return u.must("open_conversation", object{"room": tea}).field("conversation", "unread")
+		}
+		assert.Equal(t, "0", unread(r.boss))
+		assert.Equal(t, "1", unread(r.ann), "only the system message")
+	})
+}
+
+func TestPrivatePromotionKeepsParticipantsOnRequest(t *testing.T) {
+	withCohostedRoom(t, func(t *testing.T, r cohosted) {
+		bob, eve := newAccount(t, r.at, "bob", ""), newAccount(t, r.at, "eve", "")
+		bob.must("join", object{"room": tea})
+		time.Sleep(spread)
+		r.boss.must("make_room", object{
+			"name": tea, "enter": "invited", "removeUnadmitted": true, "keepParticipants": true, "keepChat": true,
+		})
+		time.Sleep(time.Minute)
+		bob.must("leave", object{})
+		r.ann.must("leave", object{})
+
+		assert.Equal(t, "speaker", bob.must("join", object{"room": tea}).field("participant", "role"))
+		assert.Equal(t, "host", r.ann.must("join", object{"room": tea}).field("participant", "role"))
+		assert.False(t, eve.call("open_conversation", object{"room": tea}).ok())
+	})
+}
+
+func TestResumeKeepsARoleThatOnlyNewJoinersLack(t *testing.T) {
+	inprocess.TestPair(t, scenario.TokensAndGuests, func(t *testing.T, a, b *inprocess.Server) {
+		boss := newOwner(t, a)
+		time.Sleep(spread)
+		ann, bob := newAccount(t, unchecked(b), "ann", ""), newAccount(t, unchecked(b), "bob", "")
+		for _, u := range []*user{boss, ann, bob} {
+			u.must("join", object{"room": tea})
+		}
+		boss.must("moderate", object{"user": ann.id, "action": "role", "role": host})
+		time.Sleep(spread)
+		boss.must("make_room", object{"name": tea})
+		time.Sleep(spread)
+		boss.must("change_room", object{"room": tea, "speak": "hosts"})
+		time.Sleep(spread)
+
+		for u, want := range map[*user]role{ann: host, bob: speaker} {
+			u.session = scenario.Resume(a, u.session)
+			assert.EqualValues(t, want, u.must("join", object{"room": tea}).field("participant", "role"), u.name)
+			u.must("leave", object{})
+			assert.Equal(t, "listener", u.must("join", object{"room": tea}).field("participant", "role"), u.name)
+		}
+	})
+}
+
+func TestPromotionDuringAPartitionIsIncomplete(t *testing.T) {
+	inprocess.TestSplittablePair(t, scenario.TokensAndGuests,
+		func(t *testing.T, network *simnet.Network, a, b *inprocess.Server) {
+			boss := newOwner(t, a)
+			boss.must("join", object{"room": tea})
+			newUser(t, unchecked(b), "gus", "").must("join", object{"room": tea})
+			network.Split(map[string]int{"b": 1})
+			time.Sleep(20 * time.Second)
+			assert.Equal(t, "true", boss.must("make_room", object{"name": tea, "keepChat": true}).field("incomplete"))
+			network.Split(nil)
+		})
+}
+
+func TestRoleFromAVisitIsMarked(t *testing.T) {
+	withCohostedRoom(t, func(t *testing.T, r cohosted) {
+		r.boss.must("make_room", object{"name": tea})
+		r.boss.must("moderate", object{"user": r.ann.id, "action": "role", "role": listener})
+		time.Sleep(spread)
+		isMarked := func(method, list string) bool {
+			return strings.Contains(r.boss.must(method, object{"room": tea}).field(list), `"visitOnly":true`)
+		}
+		assert.True(t, isMarked("room_access", "readers"))
+		assert.True(t, isMarked("room_people", "people"))
+
+		r.boss.must("set_room_role", object{"room": tea, "user": r.ann.id, "role": listener})
+		assert.False(t, isMarked("room_access", "readers"))
+		assert.False(t, isMarked("room_people", "people"))
+	})
 }
 
 func TestChangesOfReadersGetALineInTheChat(t *testing.T) {

@@ -1,6 +1,6 @@
 import type { Account, RoomAccess, RoomReader } from "@hubbub/client";
 import { expect, test } from "vitest";
-import { endingGrants, locksOut, removeReaders, staying, type Entry } from "../src/room-settings/narrowing";
+import { endingGrants, locksOut, needsRole, removeReaders, staying, type Entry } from "../src/room-settings/narrowing";
 
 const user = (id: string) => ({ id, name: id });
 const readers: RoomReader[] = [
@@ -30,7 +30,22 @@ test.each<[Entry, Entry, string[]]>([
   expect(stay.map((reader) => reader.user.id)).toEqual(expected);
 });
 
+test("a role from a visit keeps nobody in a private room", () => {
+  const visitors = ["present", "absent"].map((id): RoomReader => ({
+    user: user(id),
+    reason: "role",
+    role: "listener",
+    visitOnly: true,
+  }));
+  const withVisitors = { ...access, readers: visitors, participants: [user("present")] };
+  const stay = staying(withVisitors, { enter: "members" }, { enter: "invited" });
+  expect(stay).toEqual([{ user: user("present"), reason: "present", role: "listener" }]);
+  expect(stay.every(needsRole)).toBe(true);
+});
+
 test.each<[string, NonNullable<Account["role"]>, Entry, boolean]>([
+  ["member", "member", { enter: "invited" }, false],
+  ["host without a stored role", "member", { enter: "invited" }, true],
   ["moderator", "moderator", closed, true],
   ["group's moderator", "moderator", closed, true],
   ["moderator on a later page", "moderator", closed, true],

@@ -58,6 +58,8 @@ export interface PromotionOptions {
   keepChat?: boolean;
   /** Its invitations, listen link and PIN keep working. It is the default with `enter: "link"`. */
   keepLinks?: boolean;
+  /** Stores a role for each participant who needs one to stay, or to remain a host. The user must be in the room. */
+  keepParticipants?: boolean;
 }
 
 type NewRoomSettings = RoomSettings & PromotionOptions & { protectCreator?: boolean };

@@ -22,7 +22,9 @@ test("a room is made permanent with its chat, and limiting it removes the guest 
 
   await ada.get("room-settings").click();
   expect(await violations(ada.page)).toEqual([]);
+  await expect(ada.get("keep-enter-link")).toBeChecked();
   await ada.get("keep-room").click();
+  await expect(gus.page.getByText("This room is now permanent").first()).toBeVisible();
   await expect(gus.get("readers-message")).toContainText("Ada made this room permanent");
   await expect(gus.get("chat-message")).toHaveText([/I was here first/]);
 

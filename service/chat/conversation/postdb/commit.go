@@ -202,7 +202,7 @@ func (t *transaction) assignSeq(a *PendingAppend) outcome {
 	post := Post{
 		Conversation: d.Conversation, From: d.From, Time: d.Time.Truncate(time.Millisecond), Kind: d.Kind, Text: d.Text,
 		Reply: d.Reply, Mentions: d.Mentions, Automatic: d.Automatic, Room: d.Room, Call: d.Call, Tag: d.Tag,
-		Members: d.Members, MentionNames: d.MentionNames, Removed: d.Removed, Readers: d.Readers,
+		Members: d.Members, MentionNames: d.MentionNames, Removed: d.Removed, Readers: d.Readers, Imported: d.Imported,
 	}
 	seq, ok := t.sent[a.nonce]
 	if ok && a.nonce != 0 {

@@ -113,6 +113,7 @@ type Post struct {
 	// Members are the users mentioned through a user group or Here. They are only indexed, so a loaded post has none.
 	Members   []string
 	Removed   *person.Person // the member whose removal from a group the post records
+	Imported  bool           // from when the room was ephemeral
 	Readers   *Readers       // the change that a system message records
 	Automatic bool           // sent by a bot or integration
 	Reactions []Reaction
@@ -226,6 +227,7 @@ type Draft struct {
 	Follow       bool           // the sender is an account that may have no read position in the room yet
 	Removed      *person.Person // as in Post
 	Readers      *Readers       // as in Post
+	Imported     bool           // as in Post
 	Cooldown     Cooldown
 	Automatic    bool // sent by a bot or integration
 	Room         string

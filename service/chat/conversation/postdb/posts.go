@@ -22,6 +22,7 @@ type details struct {
 	Purged   bool         `json:"purged,omitempty"`
 	Mentions []string     `json:"mentions,omitempty"`
 	Room     string       `json:"room,omitempty"`
+	Imported bool         `json:"imported,omitempty"`
 	Program  bool         `json:"program,omitempty"` // Post.Automatic
 	Call     *callDetails `json:"call,omitempty"`
 
@@ -63,6 +64,7 @@ func detailsOf(p Post) string {
 	d := details{
 		Reply: p.Reply, Deleted: p.Deleted, Mentions: p.Mentions, Room: p.Room, Program: p.Automatic, Files: p.Files,
 		Link: p.Link, NoLink: p.NoLink, Names: p.MentionNames, Purged: p.Purged, Readers: p.Readers,
+		Imported: p.Imported,
 	}
 	if !p.Pinned.IsZero() {
 		d.Pinned = p.Pinned.UnixMilli()
@@ -79,8 +81,8 @@ func detailsOf(p Post) string {
 	return asJSON(d)
 }
 
-// IsQuiet reports whether a post never counts as unread: it is deleted, or a call that was not missed.
-func (p Post) IsQuiet() bool { return p.Deleted || p.Call != nil && !p.Call.missed() }
+// IsQuiet reports whether a post never counts as unread: it is deleted, imported, or a call that was not missed.
+func (p Post) IsQuiet() bool { return p.Deleted || p.Imported || p.Call != nil && !p.Call.missed() }
 
 // missed reports whether the callee did not get to answer. Of a group chat's members, any may have missed its call.
 func (c Call) missed() bool { return c.State == CallMissed || c.State == CallCancelled || c.Start != 0 }
@@ -112,7 +114,7 @@ func (p *Post) setDetails(text string) error {
 	}
 	p.Reply, p.Deleted, p.Mentions, p.Room, p.Automatic = d.Reply, d.Deleted, d.Mentions, d.Room, d.Program
 	p.Files, p.MentionNames, p.Readers = d.Files, d.Names, d.Readers
-	p.Link, p.NoLink, p.Purged = d.Link, d.NoLink, d.Purged
+	p.Link, p.NoLink, p.Purged, p.Imported = d.Link, d.NoLink, d.Purged, d.Imported
 	if d.Pinned != 0 {
 		p.Pinned = time.UnixMilli(d.Pinned)
 	}

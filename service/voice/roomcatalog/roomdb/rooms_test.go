@@ -82,6 +82,7 @@ func TestRoomRoundTrip(t *testing.T) {
 			Network:      "203.0.113.7/32",
 			CreatedAt:    began,
 			EnterAt:      began,
+			SpeakAt:      began,
 			Settings: roomdb.Settings{
 				Title: "Tea room",
 				Topic: "with milk",

@@ -36,7 +36,7 @@
   const badge = $derived(known?.role && known.role !== "member" ? t.house.role[known.role] : "");
   /** The room they have joined. The room list includes only the first participants of each. */
   const place = $derived.by(() => {
-    for (const { name: room, people = [], lasting } of home.rooms.values()) {
+    for (const { name: room, people = [], lasting } of home.listedRooms.values()) {
       if (lasting?.textOnly) continue;
       const found = people.find(({ id }) => id === person.id);
       if (found) return { room, speaking: found.speaking === true };

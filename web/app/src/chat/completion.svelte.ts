@@ -50,9 +50,14 @@ export class Completion {
   readonly #composing: Composing;
   readonly #language: Language;
   readonly #emoji: EmojiCatalog;
-  readonly #home: Pick<Home, "rooms" | "titleOf">;
+  readonly #home: Pick<Home, "listedRooms" | "titleOf">;
 
-  constructor(composing: Composing, language: Language, emoji: EmojiCatalog, home: Pick<Home, "rooms" | "titleOf">) {
+  constructor(
+    composing: Composing,
+    language: Language,
+    emoji: EmojiCatalog,
+    home: Pick<Home, "listedRooms" | "titleOf">,
+  ) {
     this.#emoji = emoji;
     this.#home = home;
     this.#composing = composing;
@@ -98,7 +103,7 @@ export class Completion {
         .slice(0, maxTokens)
         .map((emoji) => ({ user: emoji.text, name: `:${emoji.name}:`, emoji, inserts: emoji.text }));
     // Only the name goes into the message: it outlasts a new title, and carries no key as a link would.
-    return suggestRooms(token.typed, this.#home.rooms)
+    return suggestRooms(token.typed, this.#home.listedRooms)
       .slice(0, maxTokens)
       .map(({ name, lasting }) => ({
         user: name,

@@ -24,7 +24,7 @@
     return [...named.values()].sort(byName);
   });
   const rooms = $derived(
-    [...home.rooms.values()]
+    [...home.listedRooms.values()]
       .flatMap(({ name, lasting }) => (lasting ? [{ id: lasting.conversation, name: home.titleOf(name) }] : []))
       .sort(byName),
   );

@@ -24,7 +24,7 @@
   const query = $derived(fold(search.text));
   /** Prefix matches come first. */
   const rooms = $derived(
-    [...home.rooms.keys()]
+    [...home.listedRooms.keys()]
       .map((name) => ({ name, title: home.titleOf(name) }))
       .map((room) => ({ ...room, at: fold(`${room.title} ${room.name}`).indexOf(query) }))
       .filter(({ at }) => at >= 0 && query !== "")

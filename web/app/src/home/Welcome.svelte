@@ -14,7 +14,7 @@
   const maxShown = 4;
   /** Busiest first. */
   const lively = $derived(
-    [...home.rooms.values()]
+    [...home.listedRooms.values()]
       .filter(({ participants, lasting }) => participants > 0 && !lasting?.textOnly)
       .sort((a, b) => b.participants - a.participants || a.name.localeCompare(b.name))
       .slice(0, maxShown),

@@ -34,7 +34,7 @@
   let removed = $state.raw(stay.filter((reader) => needsRole(reader) && guests.includes(reader.user.id)));
 
   function confirm() {
-    const added = stay.filter((reader) => needsRole(reader) && !removed.includes(reader)).map(({ user }) => user);
+    const added = stay.filter((reader) => needsRole(reader) && !removed.includes(reader));
     onanswer({ kept: ending.filter(({ id }) => kept.includes(id)), removed, added });
   }
 

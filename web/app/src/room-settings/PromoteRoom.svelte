@@ -1,30 +1,43 @@
 <script lang="ts">
+  import type { LastingRoom } from "@hubbub/client";
   import { accessWords } from "../i18n/access-words";
   import { FormRequest } from "../state/app/form-request.svelte";
-  import { useConnection, useNavigation, usePage } from "../state/context";
+  import { useConnection, useHome, useNavigation, usePage } from "../state/context";
+  import { isUnlisted } from "../text/room-order";
+  import Choices from "../ui/Choices.svelte";
   import FormError from "../ui/FormError.svelte";
   import { appRoomSettings } from "./announce";
 
-  /** Makes an ephemeral room persistent, with its links and, if the host chooses, its chat. */
+  /** Makes an ephemeral room persistent, with its links and participants and, if the host chooses, its chat. */
   let { name }: { name: string } = $props();
   const { language, toasts } = usePage();
   const connection = useConnection();
+  const home = useHome();
   const navigation = useNavigation();
   const t = $derived(language.t.house.room);
   const words = $derived(accessWords(language.locale).promotion);
   const attempt = new FormRequest(() => language.t.account.problem);
   const isInside = $derived(navigation.room === name);
+  const offered: LastingRoom["enter"][] = connection.home?.guests
+    ? ["link", "members", "invited"]
+    : ["members", "invited"];
+  const choices = $derived(offered.map((value) => ({ value, ...t.enters[value] })));
   let keepChat = $state(true);
+  // svelte-ignore state_referenced_locally -- initial value
+  let enter = $state(isInside && isUnlisted(name, [...home.rooms.values()]) ? "invited" : offered[0]!);
 
   const promote = () =>
     attempt.run(async () => {
-      const settings = { ...appRoomSettings, protectCreator: true, keepChat: keepChat && isInside };
+      // From outside, those present get no role, so they stay only as long as nobody is removed.
+      const present = isInside ? { keepChat, keepParticipants: true } : { removeUnadmitted: false };
+      const settings = { ...appRoomSettings, ...present, enter, keepLinks: true, protectCreator: true };
       const { incomplete } = await connection.client!.lastingRooms.promote(name, settings);
       toasts.show(incomplete ? words.incomplete : t.stayed);
     });
 </script>
 
 <p>{words.text}</p>
+<div class="audience"><Choices legend={t.enter} testid="keep-enter" bind:value={enter} {choices} /></div>
 {#if isInside}
   <label class="check">
     <input type="checkbox" data-testid="keep-chat" bind:checked={keepChat} />
@@ -39,6 +52,9 @@
 <FormError text={attempt.problem} />
 
 <style>
+  .audience {
+    margin: 14px 0;
+  }
   .check {
     margin: 6px 0 14px;
   }

@@ -28,7 +28,8 @@
   let people = $state.raw<readonly RoomPerson[]>();
   let mutes = $state.raw<readonly ServerMute[]>([]);
   let withLinks = $state<ConfirmWithLinks>();
-  const members = $derived(people?.filter(({ role }) => role !== "banned") ?? []);
+  const isMember = ({ role, visitOnly }: RoomPerson) => role !== "banned" && !(visitOnly && room.enter === "invited");
+  const members = $derived(people?.filter(isMember) ?? []);
   const banned = $derived(people?.filter(({ role }) => role === "banned") ?? []);
 
   async function read() {
@@ -78,7 +79,7 @@
     placeholder={t.addHint}
     testid="room-add"
     matchTestid="room-add-person"
-    excluded={people?.map(({ user }) => user.id) ?? []}
+    excluded={[...members, ...banned].map(({ user }) => user.id)}
     disabled={!mayAssign}
     onpick={({ id }) => set(id, "speaker")}
   />

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { LastingRoom, RoomAccess } from "@hubbub/client";
+  import type { LastingRoom, RoomAccess, User } from "@hubbub/client";
   import type { ComponentProps } from "svelte";
   import RoomCaptionFields from "../captions/RoomCaptionFields.svelte";
   import { accessWords } from "../i18n/access-words";
@@ -16,6 +16,7 @@
   import {
     endingGrants,
     excludes,
+    keepReaders,
     locksOut,
     losesRights,
     narrows,
@@ -84,12 +85,12 @@
       return;
     const choice = await confirmNarrowing(from, to);
     if (!choice) return;
+    let refused: User[] = [];
     const change = async () => {
       const { lastingRooms } = connection.client!;
       const adopted = choice.kept.filter(({ adopt }) => adopt).map(({ id }) => id);
       if (adopted.length > 0) await lastingRooms.adopt(from.name, adopted);
-      for (const { id } of choice.added)
-        await lastingRooms.setRole(from.name, id, from.speak === "hosts" ? "listener" : "speaker");
+      refused = await keepReaders(lastingRooms, from, choice.added);
       const changesReaders = to.enter !== from.enter || excludes(to) !== excludes(from);
       saved = await lastingRooms.change(from.name, {
         ...changes,
@@ -100,8 +101,10 @@
     };
     if (!(await edits.save(() => attempt.run(change)))) return;
     const remaining = await removeReaders(connection.client!.lastingRooms, from.name, choice);
-    if (remaining.length === 0) toasts.show(t.saved);
-    else attempt.problem = accessWords(language.locale).notRemoved(remaining.map(({ name }) => name));
+    const { notRemoved, notKept } = accessWords(language.locale);
+    if (remaining.length > 0) attempt.problem = notRemoved(remaining.map(({ name }) => name));
+    else if (refused.length > 0) attempt.problem = notKept(refused.map(({ name }) => name));
+    else toasts.show(t.saved);
   }
 
   /** Asks which links to keep and whom to remove, if the change concerns any. Resolves to undefined to cancel. */

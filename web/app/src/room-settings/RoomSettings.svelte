@@ -1,7 +1,7 @@
 <script lang="ts">
   import { accessWords } from "../i18n/access-words";
   import { closePage } from "../state/app/global-dialogs.svelte";
-  import { useHome, usePage } from "../state/context";
+  import { useConnection, useHome, usePage } from "../state/context";
   import Modal from "../ui/Modal.svelte";
   import CaptionStrip from "../captions/CaptionStrip.svelte";
   import SectionPage from "../ui/SectionPage.svelte";
@@ -15,10 +15,16 @@
   /** A persistent room's settings. An ephemeral room has none, and can be made persistent. */
   let { name }: { name: string } = $props();
   const { language, titles } = usePage();
+  const connection = useConnection();
   const home = useHome();
   const t = $derived(language.t.house.room);
   const room = $derived(home.rooms.get(name)?.lasting);
   const mayChange = $derived(home.mayManage(name));
+  let wasPersistent = false;
+  $effect(() => {
+    if (room) wasPersistent = true;
+    else if (wasPersistent && connection.client?.roomList.loaded) closePage(); // it is deleted, or closed to the user
+  });
   const sections = $derived(
     [
       { id: "settings", label: language.t.organize.general },

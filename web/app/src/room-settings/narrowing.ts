@@ -23,7 +23,7 @@ export interface Choice {
   readonly kept: readonly EndingGrant[];
   readonly removed: readonly RoomReader[];
   /** Participants who need a role to stay. */
-  readonly added: readonly User[];
+  readonly added: readonly RoomReader[];
   /** The IDs of the readers and participants before the host was asked, if the room becomes private. */
   readonly before?: ReadonlySet<string> | undefined;
 }
@@ -51,7 +51,9 @@ export function endingGrants(access: RoomAccess, viewer: Account | undefined, fr
     (kind !== "pin" || !narrows(from, to)) &&
     (kind !== "sign_up_link" || viewer?.role !== "member");
   const members = new Set(
-    access.readers.filter(({ reason }) => ["role", "group", "rank"].includes(reason)).map(({ user }) => user.id),
+    access.readers
+      .filter((reader) => ["role", "group", "rank"].includes(reader.reason) && hasOwnAccess(reader))
+      .map(({ user }) => user.id),
   );
   const losesCreator = ({ kind, by }: AccessGrant) =>
     kind === "invitation" && narrows(from, to) && to.enter === "invited" && by !== undefined && !members.has(by);
@@ -68,20 +70,26 @@ export function endingGrants(access: RoomAccess, viewer: Account | undefined, fr
 export function staying(access: RoomAccess, from: Entry, to: Entry): RoomReader[] {
   const { readers, participants = [] } = access;
   if (to.enter !== "invited") return narrows(from, to) ? uninvitedGuests(access) : [];
-  const stay = readers.filter(({ reason, rank }) =>
-    rank === "moderator" && excludes(to) ? reason === "role" : reason !== "link" && reason !== "bot",
-  );
+  const stay = readers
+    .filter(hasOwnAccess)
+    .filter(({ reason, rank }) =>
+      rank === "moderator" && excludes(to) ? reason === "role" : reason !== "link" && reason !== "bot",
+    );
   for (const user of participants) {
-    const { rank, reason } = readers.find((reader) => reader.user.id === user.id) ?? {};
+    const { rank, reason, role } = readers.find((reader) => reader.user.id === user.id) ?? {};
     if (rank === "moderator" && excludes(to)) continue;
     if (reason !== "link" && !stay.some((reader) => reader.user.id === user.id))
-      stay.push({ user, reason: "present", ...(rank && { rank }) });
+      stay.push({ user, reason: "present", ...(rank && { rank }), ...(reason === "role" && role && { role }) });
   }
   return narrows(from, to) ? stay : stay.filter(({ rank }) => rank === "moderator");
 }
 
+/** A role from a visit does not admit to a private room. */
+const hasOwnAccess = ({ visitOnly, rank }: RoomReader): boolean => !visitOnly || rank !== undefined;
+
 function uninvitedGuests({ readers, participants = [], guests = [] }: RoomAccess): RoomReader[] {
-  const isAdmitted = (id: string) => readers.some(({ user, reason }) => user.id === id && reason !== "present");
+  const isAdmitted = (id: string) =>
+    readers.some(({ user, reason, visitOnly }) => user.id === id && reason !== "present" && !visitOnly);
   return participants
     .filter(({ id }) => guests.includes(id) && !isAdmitted(id))
     .map((user) => ({ user, reason: "present" }));
@@ -92,16 +100,36 @@ export function needsRole({ reason, rank, user }: RoomReader): boolean {
   return reason === "present" && !rank && !/^(?:phone|stream):/u.test(user.id);
 }
 
-/** Whether a change keeps out the moderator who makes it. A group's role does not admit them. */
+/** Whether a change keeps out the user who makes it. A group's role does not admit a moderator. */
 export function locksOut(
   { readers }: RoomAccess,
   viewer: Account | undefined,
   from: Pick<LastingRoom, "role">,
   to: Entry,
 ): boolean {
+  if (viewer?.role === "member" && to.enter === "invited") {
+    const own = readers.find(({ user }) => user.id === viewer.id);
+    return own ? !hasOwnAccess(own) || own.reason === "present" : !from.role;
+  }
   if (viewer?.role !== "moderator" || !excludes(to)) return false;
   const self = readers.find(({ user }) => user.id === viewer.id);
   return self ? self.reason !== "role" : !from.role; // they may be on a later page
+}
+
+/** Gives participants a role of their own. Resolves to those who refuse it, as a user does who has blocked the host. */
+export async function keepReaders(
+  rooms: Pick<LastingRooms, "setRole">,
+  { name, speak }: Pick<LastingRoom, "name" | "speak">,
+  readers: readonly RoomReader[],
+): Promise<User[]> {
+  const refused: User[] = [];
+  for (const { user, role = speak === "hosts" ? "listener" : "speaker" } of readers) {
+    await rooms.setRole(name, user.id, role === "host" ? "speaker" : role).catch((error: unknown) => {
+      if (!(error instanceof HubbubError && error.reason === "forbidden")) throw error;
+      refused.push(user);
+    });
+  }
+  return refused;
 }
 
 /** Reads every page of a room's readers. */

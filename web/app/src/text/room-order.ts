@@ -40,6 +40,10 @@ export function categoriesOf(rooms: readonly RoomSummary[], byTitle: (a: string,
   return [...all.values()].filter(({ rooms }) => rooms.length > 0);
 }
 
+/** Whether a temporary room of this name is hidden from other members. */
+export const isUnlisted = (name: string, rooms: readonly RoomSummary[]): boolean =>
+  name !== defaultRoom && rooms.some(({ lasting }) => lasting);
+
 /**
  * Anyone can open a temporary room under any name. So where there are permanent rooms, a temporary one is listed only
  * for those who are in it and for moderators.

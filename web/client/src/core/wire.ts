@@ -1342,7 +1342,8 @@ export interface MadeBotResult {
 export interface MakeRoomResult {
   readonly room: LastingRoom;
   /**
-   * The room is persistent, but some of the chat, links or keys that it had could not be stored.
+   * The room is persistent, but some of the chat, links or keys that it had may not have been
+   * stored.
    */
   readonly incomplete?: true;
 }
@@ -2320,6 +2321,8 @@ export interface RoomPerson {
   readonly suspended?: true;
   /** A higher rank has imposed this ban or demotion, so the caller cannot lift it. */
   readonly locked?: true;
+  /** The role was given with `moderate`, and gives no access to a private room. */
+  readonly visitOnly?: true;
 }
 
 /** Somebody who can read or hear a room. It is also sent between nodes. */
@@ -2341,6 +2344,8 @@ export interface RoomReader {
    * lifted.
    */
   readonly suspended?: true;
+  /** The role was given with `moderate`, and gives no access once the room is private. */
+  readonly visitOnly?: true;
   /** The name of the group that gives the role. */
   readonly group?: string;
   /** The user who gave the role. */
@@ -4190,6 +4195,11 @@ export interface Methods {
        * default with `enter: link`.
        */
       readonly keepLinks?: boolean | null;
+      /**
+       * The participants of the ephemeral room that the caller is in get a stored role where they
+       * need one to stay: accounts that are hosts, and those whom `enter` does not admit.
+       */
+      readonly keepParticipants?: boolean | null;
       /** The display name. */
       readonly title?: string | null;
       readonly topic?: string | null;

@@ -38,7 +38,7 @@
   const indexes = $derived(shown.flatMap((part) => part.indexes));
   const rooms = $derived(
     new Map(
-      [...home.rooms.values()]
+      [...home.listedRooms.values()]
         .filter(({ lasting }) => !lasting?.textOnly)
         .flatMap(({ name, people = [] }) => people.map((person) => [person.id, name])),
     ),

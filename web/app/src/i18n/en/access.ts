@@ -82,14 +82,15 @@ export const access = {
   stayHint:
     "Anyone who is unticked is removed, and their links stop working, even those that you keep. Those who are only in the room now become its members if they are ticked.",
   notRemoved: (names: string[]) => `Saved, but these people may still have access: ${names.join(", ")}. See Access.`,
+  notKept: (names: string[]) => `Saved, but these people can’t be added by you, and were removed: ${names.join(", ")}.`,
   endsCall: "Everyone in voice will be disconnected.",
   stillInVoice: (names: string[]) => `Not deleted. These people must leave voice first: ${names.join(", ")}.`,
   promotion: {
-    text: "A permanent room keeps its messages. Its invites and links keep working, and anyone with the link can read it until you change Permissions. Everyone here sees a message about it.",
+    text: "A permanent room keeps its messages. Everyone here stays and is notified, and its invites and links keep working.",
     keepChat: "Keep the chat so far",
-    keepChatHint: "Everyone who joins later can read it.",
+    keepChatHint: "Everyone who can join the room can read it.",
     fromOutside: "Its chat will start empty. To keep it, join the room first.",
-    incomplete: "This room is now permanent, but some of its messages or links could not be saved.",
+    incomplete: "This room is now permanent, but some of its messages or links may not have been saved.",
   },
   joinToInvite: "Only server members can use this link. To invite guests, join voice first: that makes you the host.",
   stayPartial: "There are more, listed under Access.",

@@ -2,7 +2,7 @@ import type { ReadersChange } from "@hubbub/client";
 import { plural } from "./plural";
 
 const admits = {
-  link: "Anyone with the link can read it.",
+  link: "Everyone on the server, and anyone with the link, can read it.",
   members: "All server members can read it.",
   invited: "Only people who are added or invited can read it.",
 };

@@ -1,7 +1,7 @@
 import type { readers as en } from "../en/readers";
 
 const admits = {
-  link: "任何持有链接的人都可以查看。",
+  link: "服务器上的所有人以及持有链接的人都可以查看。",
   members: "所有服务器成员都可以查看。",
   invited: "只有被添加或受邀的人可以查看。",
 };

@@ -1,6 +1,7 @@
 import type { Account, Conversation, HubbubError, RoomSummary, User } from "@hubbub/client";
 import { othersIn } from "../../text/others";
 import { linkFragment } from "../../text/room-key";
+import { roomsToList } from "../../text/room-order";
 import { pathOfView, viewFromUrl, type View } from "../../text/view";
 import type { Connection } from "../app/connection.svelte";
 import { isChatCovered } from "../app/global-dialogs.svelte";
@@ -41,7 +42,15 @@ export class Home {
       people: conversation.people.map((user) => ({ ...user, name: this.#people?.of(user.id)?.name ?? user.name })),
     })),
   );
+  /** All rooms that the server has sent, for looking one up by its name. Lists use `listedRooms`. */
   rooms = $state.raw<ReadonlyMap<string, RoomSummary>>(new Map());
+  /** The rooms that may be shown to a user who has not named them. */
+  readonly listedRooms: ReadonlyMap<string, RoomSummary> = $derived.by(() => {
+    const { room } = this.#navigation;
+    const isOwn = (name: string) => name === room || this.#page.keys.of(name) !== undefined;
+    const viewer = { id: this.account?.id, moderates: this.#connection.may("arrange_rooms"), isOwn };
+    return new Map(roomsToList([...this.rooms.values()], viewer).map((listed) => [listed.name, listed]));
+  });
   /** On phones, the people drawer covers the view until the selection changes. */
   peopleDrawer = $state(false);
   /** The current call covers the view, until the user selects something else. */

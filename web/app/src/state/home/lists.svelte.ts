@@ -6,7 +6,7 @@ import { Stored } from "../../storage/stored.svelte";
 import { isUnread, type Destination } from "../../text/destinations";
 import { othersIn } from "../../text/others";
 import { layoutOf, type Layout } from "../../text/room-moves";
-import { categoriesOf, compareTitles, roomsToList } from "../../text/room-order";
+import { categoriesOf, compareTitles } from "../../text/room-order";
 import { pathOfView, type View } from "../../text/view";
 import type { Connection } from "../app/connection.svelte";
 import type { Page } from "../app/page.svelte";
@@ -50,9 +50,7 @@ export class Lists {
   readonly categories = $derived.by(() => {
     const { keys, titles } = this.#page;
     const { room } = this.#navigation;
-    const isOwn = (name: string) => name === room || keys.of(name) !== undefined;
-    const viewer = { id: this.#home.account?.id, moderates: this.mayArrange, isOwn };
-    const rooms = roomsToList([...this.#home.rooms.values()], viewer);
+    const rooms = [...this.#home.listedRooms.values()];
     // The server does not list an encrypted room while it is empty.
     for (const name of [room, ...keys.rooms]) {
       if (!name || rooms.some((listed) => listed.name === name)) continue;

@@ -46,6 +46,7 @@ export function openChat(
       return notify({ title, body, tag: "mention", target: {} });
     });
   };
+  chat.onpromoted = () => page.toasts.show(page.language.t.chat.nowPermanent);
   chat.onmentionrevised = () => void clearNotification("mention");
   chat.onmessage = ({ kind, user, name, text, unencrypted }) => {
     if (kind !== "whisper") return;

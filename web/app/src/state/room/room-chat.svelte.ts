@@ -36,6 +36,9 @@ export class RoomChat extends Chat {
   /** Called when the message of the last such mention is edited or deleted. */
   onmentionrevised: () => void = () => {};
 
+  /** Called when the room becomes persistent during the visit. */
+  onpromoted: () => void = () => {};
+
   readonly panel: ChatPanel;
   readonly #room: VoiceRoom;
   readonly #inCall: boolean;
@@ -45,6 +48,8 @@ export class RoomChat extends Chat {
   #unseen: { conversation: string; seq: number }[] = [];
   readonly #subscriptions: ((() => void) | undefined)[];
   #keys = 0;
+  /** The server has said that the room has no conversation. */
+  #isEphemeral = false;
   #mention: Entry | undefined;
   /** It is not known yet whether the room has stored messages. */
   #opening = $state(false);
@@ -74,6 +79,7 @@ export class RoomChat extends Chat {
     this.#subscriptions.push(
       client.on("roomSettings", (settings) => {
         if (settings.room === room.name && !this.kept && !this.#opening) void this.#openStored();
+        if (settings.room === room.name) this.#notePersistent();
       }),
     );
   }
@@ -269,16 +275,23 @@ export class RoomChat extends Chat {
     try {
       const { id } = await conversations.open({ room: name });
       await this.open(id);
-    } catch {
+    } catch (error) {
+      if ((error as Partial<HubbubError>).reason === "not_found") this.#isEphemeral = true;
       this.#stop = conversations.on("list", () => {
         const found = conversations.ofRoom(name);
         if (!found) return;
         this.#stop?.();
         void this.open(found.id);
+        this.#notePersistent();
       });
     } finally {
       this.#opening = false;
     }
+  }
+
+  #notePersistent(): void {
+    if (this.#isEphemeral) this.onpromoted();
+    this.#isEphemeral = false;
   }
 
   async #whisper(entry: Entry): Promise<void> {
