@@ -69,7 +69,7 @@ test("a moderator bans a member who came by an owner's invite, and sees them ret
   await mo.page.getByLabel("Select Cy").click();
   await mo.get("ban-selected").click();
   await expect(mo.get("keep-grant")).toHaveCount(1);
-  await expect(mo.get("revoke-known")).toHaveCount(0);
+  await expect(mo.get("revoke-known")).not.toBeChecked();
   await mo.get("ban-reason").fill("Coin spam");
   await mo.get("confirm").click();
   const banned = mo.page.locator("[data-testid=account][data-state=disabled]");

@@ -166,7 +166,7 @@
             creator={creator && people.label(creator)}
             notes={notesOf(link)}
             busy={attempt.busy}
-            onrestore={link.locked ? undefined : () => restore(link)}
+            onrestore={() => restore(link)}
             data-testid="open-link"
             data-kind={kind}
           >

@@ -26,13 +26,8 @@
   /** Changes only with its content, so that an update of the users keeps the choices. */
   const ids = $derived(users.join(" "));
 
-  /** Omits the server invites that the user may not revoke. */
-  async function read(): Promise<AffectedGrants> {
-    const { accounts, lastingRooms } = connection.client!;
-    const found = await lastingRooms.affectedGrants({ users: ids.split(" "), ...(room !== undefined && { room }) });
-    const links = found.known.some((grant) => grant.room === undefined) ? await accounts.links() : [];
-    return { ...found, known: found.known.filter(({ id }) => !links.some((link) => link.id === id && link.locked)) };
-  }
+  const read = (): Promise<AffectedGrants> =>
+    connection.client!.lastingRooms.affectedGrants({ users: ids.split(" "), ...(room !== undefined && { room }) });
 
   $effect(() => {
     let current = true;
