@@ -31,7 +31,7 @@ test("a host sees who came by an invite, and revokes it", async ({ person, serve
   await openSection(ada, "readers");
   await expect(ada.get("access-summary")).toContainText("Only the people below");
   await expect(ada.get("grant")).toContainText(["1 use"]);
-  await expect(ada.get("reader")).toContainText(["Guest invite by Ada", "Server owner"]);
+  await expect(ada.get("reader")).toContainText(["Server owner", "Guest invite by Ada"]);
   gus.watch.allow(REFUSED);
   await ada.get("revoke-grant").click();
   await ada.get("confirm").click();
