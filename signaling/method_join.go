@@ -3,6 +3,7 @@ package signaling
 import (
 	"context"
 	"encoding/json"
+	"slices"
 	"time"
 
 	"hubbub/api/caller"
@@ -98,13 +99,20 @@ func (c *request) mayJoin(ctx context.Context, name string, how CallJoin) error 
 	if refused := c.server.auth.checkInvitation(s.Identity, policy.Invite); err == nil && refused != nil {
 		err = wire.Forbidden("%s", objects.ErrorOf(refused).Message)
 	}
-	if err != nil {
-		// A current participant may rejoin even if the room's rules have changed.
-		if _, here := c.server.cfg.Rooms.NodeOf(name, s.User.ID); here {
-			return nil
-		}
+	if err != nil && c.isParticipant(ctx, name) { // who may rejoin even if the room's rules have changed
+		return nil
 	}
 	return err
+}
+
+// isParticipant reports whether the user is in a room. A resumed session may be on a node without the room's replica.
+func (c *request) isParticipant(ctx context.Context, name string) bool {
+	rooms, user := c.server.cfg.Rooms, c.session.User.ID
+	if _, here := rooms.NodeOf(name, user); here {
+		return true
+	}
+	present, _, _ := rooms.Roster(ctx, name) // a failure leaves it empty
+	return slices.ContainsFunc(present, func(u live.User) bool { return u.ID == user })
 }
 
 // offer returns nil when the client gave none.

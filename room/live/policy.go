@@ -55,17 +55,19 @@ func (rs *Rooms) Configure(name string) {
 
 // configure applies the current policy if this node is the owner. The room must be locked.
 func (r *liveRoom) configure() {
+	settings, policy := r.rooms.policy(r.name)
+	wasDeleted := r.wasPersistent && !policy.Persistent
+	r.wasPersistent = policy.Persistent
 	latest := r.core().Latest()
 	if r.ended || latest == nil {
 		return
 	}
-	settings, policy := r.rooms.policy(r.name)
 	if missing := policy.Rules.RestrictionsSince(latest.Room().Rules()); !missing.Empty() {
 		// They were stored on another side of a partition.
 		r.post(&request{command: replica.Command{Kind: replica.Adopt, Diverged: &replica.Diverged{Rules: missing}}})
 	}
-	if settings != latest.Settings() {
-		r.post(&request{command: replica.Command{Kind: replica.Configure, Settings: &settings}})
+	if settings != latest.Settings() || wasDeleted {
+		r.post(&request{command: replica.Command{Kind: replica.Configure, Settings: &settings, ClearChat: wasDeleted}})
 	}
 	r.configureBroadcast(latest.Room().Broadcast(), policy)
 	if quality := policy.Rules.Quality; policy.Persistent && quality != latest.Room().ChosenQuality() {

@@ -49,6 +49,8 @@ type liveRoom struct {
 	deferred []func() // run before the lock is released
 	unlocked []func() // run in order after the lock is released
 	ended    bool
+
+	wasPersistent bool // when the policy was last read
 }
 
 func (rs *Rooms) newRoom(name string, opener quota.Key, permit *quota.Pool) *liveRoom {

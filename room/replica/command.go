@@ -30,8 +30,10 @@ type Command struct {
 	Lost       *node.Process           `json:"lost,omitempty"`
 	Diverged   *Diverged               `json:"remnant,omitempty"`
 	Settings   *Settings               `json:"settings,omitempty"`
-	Override   *room.RoleOverride      `json:"ruling,omitempty"`
-	Quality    int                     `json:"quality,omitempty"`
+	// ClearChat, with Configure, drops the messages from before a room was promoted. Older releases keep them.
+	ClearChat bool               `json:"clearChat,omitempty"`
+	Override  *room.RoleOverride `json:"ruling,omitempty"`
+	Quality   int                `json:"quality,omitempty"`
 
 	Recording   *room.Recording  `json:"recording,omitempty"`
 	Restriction room.Restriction `json:"restriction,omitempty"`

@@ -139,6 +139,9 @@ func (r *Replica) configure(e *Entry) Outcome {
 	if s == nil {
 		return Outcome{}
 	}
+	if e.Command.ClearChat {
+		r.model.TrimHistory(0)
+	}
 	r.cfg.Limit, r.cfg.Guests = s.Limit, s.Guests
 	return Outcome{Events: r.model.Configure(e.now(), s.Limit, s.Guests)}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -129,6 +130,35 @@ func TestPromotedRoomKeepsItsChatOnRequest(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestDeletingAPromotedRoomDeletesItsEarlierChat(t *testing.T) {
+	withCohostedRoom(t, func(t *testing.T, r cohosted) {
+		r.boss.must("make_room", object{"name": tea, "keepChat": true})
+		r.boss.must("remove_room", object{"room": tea})
+		time.Sleep(spread)
+		for _, u := range []*user{r.boss, r.ann} {
+			assert.Equal(t, "[]", u.must("history", object{}).field("messages"), u.name)
+		}
+	})
+}
+
+func TestParticipantWhoMayStayResumesOnAnotherNode(t *testing.T) {
+	inprocess.TestPair(t, scenario.TokensAndGuests, func(t *testing.T, a, b *inprocess.Server) {
+		boss := newOwner(t, a)
+		for i := range 4 { // rooms of either node
+			name, guest := fmt.Sprint("room", i), newUser(t, unchecked(a), "gus", "")
+			boss.must("make_room", object{"name": name})
+			guest.must("join", object{"room": name})
+			boss.must("change_room", object{"room": name, "enter": "invited"})
+			time.Sleep(spread)
+			guest.session = scenario.Resume(b, guest.session)
+			guest.must("join", object{"room": name})
+			guest.must("leave", object{})
+			time.Sleep(spread)
+			assert.Equal(t, http.StatusForbidden, guest.session.ErrorCode("join", object{"room": name}))
+		}
+	})
 }
 
 func TestKeptChatIsNotUnread(t *testing.T) {

@@ -84,8 +84,8 @@ test("a moderator bans a member who came by an owner's invite, and sees them ret
   await expect(banned.getByTestId("row-note")).toHaveText(/^Banned by Mo · .+ · Reason: Coin spam$/u);
 
   await mo.get("house-invitations").click();
-  await expect(mo.get("open-link")).toContainText(["Only an owner"]);
-  await expect(mo.get("end-link")).toHaveCount(0);
+  await expect(mo.get("open-link")).toContainText(["by Ada"]);
+  await expect(mo.get("end-link")).toHaveCount(1);
   await mo.get("page-close").click();
   await expect(mo.get("message-row")).toContainText(/cy-\d/u);
 

@@ -37,7 +37,10 @@
 </script>
 
 <p>{words.text}</p>
-<div class="audience"><Choices legend={t.enter} testid="keep-enter" bind:value={enter} {choices} /></div>
+<div class="audience">
+  <Choices legend={t.enter} testid="keep-enter" bind:value={enter} {choices} />
+  {#if isInside && enter !== "link"}<small>{words.guestHosts}</small>{/if}
+</div>
 {#if isInside}
   <label class="check">
     <input type="checkbox" data-testid="keep-chat" bind:checked={keepChat} />
