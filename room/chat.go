@@ -76,6 +76,9 @@ func (r *Room) History(before, after, limit int) []Message {
 // HistorySize returns the size of the retained messages in bytes, as defined by Config.HistoryBytes.
 func (r *Room) HistorySize() int { return r.chat.size }
 
+// NoHistory makes TrimHistory drop the newest message too.
+const NoHistory = -1
+
 // TrimHistory evicts the oldest messages until the rest fit in bytes. The newest is always retained.
 func (r *Room) TrimHistory(bytes int) { r.chat.trim(bytes) }
 
@@ -153,7 +156,7 @@ func (l *chatLog) add(m Message, nonce string) {
 
 // trim evicts the oldest entries down to bytes, but never the newest.
 func (l *chatLog) trim(bytes int) {
-	for l.size > bytes && len(l.entries) > 1 {
+	for l.size > bytes && len(l.entries) > 1 || bytes == NoHistory && len(l.entries) > 0 {
 		l.drop()
 	}
 }

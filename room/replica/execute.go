@@ -140,7 +140,7 @@ func (r *Replica) configure(e *Entry) Outcome {
 		return Outcome{}
 	}
 	if e.Command.ClearChat {
-		r.model.TrimHistory(0)
+		r.model.TrimHistory(room.NoHistory)
 	}
 	r.cfg.Limit, r.cfg.Guests = s.Limit, s.Guests
 	return Outcome{Events: r.model.Configure(e.now(), s.Limit, s.Guests)}

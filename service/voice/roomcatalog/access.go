@@ -37,7 +37,7 @@ func doorTo(name string, e *entry, v Viewer) policy.Door {
 		own := e.people[v.User.ID]
 		door.Invited = member && own.Role != "" && !own.VisitOnly
 	default:
-		door.Invited = member || v.Grants.Admin || e.isNamedBy(v.Grants)
+		door.Invited = member || v.Grants.Admin || e.isNamedBy(v.Grants) && !e.hasRemoved(v.Identity)
 	}
 	return door
 }
@@ -60,6 +60,14 @@ func (e *entry) isNamedBy(claims identity.Grants) bool {
 		return claims.Names(e.Name, e.invitationsSince())
 	}
 	return e.cfg.Grants.Opens(claims, e.Name, e.invitationsSince())
+}
+
+// hasRemoved reports whether a guest was removed from a private room since their invitation was created. Without
+// RemoveUnadmitted, the invitation still admits them.
+func (e *entry) hasRemoved(who identity.Identity) bool {
+	d, isDecided := e.people[who.User.ID]
+	isRevoked := isDecided && d.Role == "" && !d.VisitOnly && d.By != d.User
+	return who.Guest && e.RemoveUnadmitted && e.Enter == EnterInvited && isRevoked && d.At.UnixMilli() > who.Grants.Created
 }
 
 // wasKept reports whether a host has chosen to keep an invitation, when the room was narrowed or promoted.

@@ -135,11 +135,13 @@ func (r *Editor) rolesToKeep(p promotion) (kept []importedDecision) {
 		staysHost := isHost && account.Rank != 0
 		isKeptOut := p.Enter == EnterInvited || p.Enter == EnterMembers && isGuest
 		needsNoRole := one.User == p.By.User.ID || account.Rank >= policy.Moderator || identity.IsGatewayID(one.User)
-		if needsNoRole || !staysHost && !isKeptOut {
+		followsInvitation := isGuest && p.KeepLinks && r.cfg.InvitedGuestsOnly
+		if needsNoRole || !staysHost && !isKeptOut || followsInvitation && !isHost {
 			continue
 		}
 		last := r.cfg.Moderation.DecisionAbout(p.Room, one.User)
 		override := roomdb.RoleOverride{Role: string(one.Role), At: later(nowMillis(), last.Time), Rank: last.Rank}
+		override.VisitOnly = followsInvitation
 		if isHost && !staysHost {
 			override.Role = roleSpeaker
 		}

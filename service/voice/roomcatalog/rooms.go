@@ -44,7 +44,9 @@ type Config struct {
 	Records *records.Store // server mutes and group roles
 	Groups  Groups
 	Grants  *grants.Table
-	Quality int // highest audio bitrate cap; see live.Config
+	// InvitedGuestsOnly means that no guest connects without an invitation.
+	InvitedGuestsOnly bool
+	Quality           int // highest audio bitrate cap; see live.Config
 
 	Occupancy  Occupancy
 	Moderation Moderation

@@ -191,6 +191,26 @@ func TestPrivatePromotionKeepsParticipantsOnRequest(t *testing.T) {
 	})
 }
 
+func TestInvitedGuestOfAPromotedRoomHasOneWayIn(t *testing.T) {
+	withCohostedRoom(t, func(t *testing.T, r cohosted) {
+		guest := newUser(t, r.at, "gus", r.invited)
+		guest.must("join", object{"room": tea})
+		time.Sleep(spread)
+		r.boss.must("make_room", object{
+			"name": tea, "enter": "invited", "removeUnadmitted": true, "keepParticipants": true, "keepLinks": true,
+		})
+		time.Sleep(spread)
+		require.True(t, guest.isConnected())
+		assert.NotContains(t, r.boss.must("room_people", object{"room": tea}).field("people"), guest.id)
+
+		r.boss.must("set_room_role", object{"room": tea, "user": guest.id, "role": speaker})
+		r.boss.must("set_room_role", object{"room": tea, "user": guest.id})
+		time.Sleep(spread)
+		require.False(t, guest.isConnected())
+		assert.False(t, guest.connect().ok() && guest.call("open_conversation", object{"room": tea}).ok())
+	})
+}
+
 func TestResumeKeepsARoleThatOnlyNewJoinersLack(t *testing.T) {
 	inprocess.TestPair(t, scenario.TokensAndGuests, func(t *testing.T, a, b *inprocess.Server) {
 		boss := newOwner(t, a)

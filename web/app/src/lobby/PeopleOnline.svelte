@@ -2,6 +2,7 @@
   import { HubbubError, type OnlineUser } from "@hubbub/client";
   import { untrack } from "svelte";
   import { requestNotificationPermission } from "../state/room/call-notification";
+  import { defaultRoom } from "../text/room-name";
   import Avatar from "../ui/Avatar.svelte";
   import { useCalls, useConnection, usePage, usePeople } from "../state/context";
   import Icon from "../ui/Icon.svelte";
@@ -24,6 +25,8 @@
   const maxShown = 50;
 
   let people = $state.raw<readonly OnlineUser[] | null>(null);
+  /** The rooms that the list may name. A temporary room's name is enough to join it. */
+  let publicRooms = $state.raw<ReadonlySet<string>>(new Set());
   let problem = $state<"" | "unavailable" | "unreachable">("");
   /** Unix milliseconds. */
   let nextPollAt = 0;
@@ -41,6 +44,8 @@
     if (Date.now() < nextPollAt) return;
     try {
       const found = await connection.client.users();
+      const rooms = found.some(({ room }) => room) ? await connection.client.rooms().catch(() => []) : [];
+      publicRooms = new Set([defaultRoom, ...rooms.filter(({ lasting }) => lasting).map(({ name }) => name)]);
       nextPollAt = Date.now() + found.length * backoffPerUserMs;
       people = found.toSorted((a, b) => a.name.localeCompare(b.name, language.locale) || (a.id < b.id ? -1 : 1));
       problem = "";
@@ -94,7 +99,7 @@
               <Avatar {person} size="36px" />
               <span class="who">
                 <span class="name" title={known.label(person)}><PersonName {person} /></span>
-                {#if person.room}<button
+                {#if person.room && publicRooms.has(person.room)}<button
                     type="button"
                     class="where"
                     data-testid="online-room"

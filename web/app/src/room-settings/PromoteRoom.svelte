@@ -32,7 +32,8 @@
       const present = isInside ? { keepChat, keepParticipants: true } : { removeUnadmitted: false };
       const settings = { ...appRoomSettings, ...present, enter, keepLinks: true, protectCreator: true };
       const { incomplete } = await connection.client!.lastingRooms.promote(name, settings);
-      toasts.show(incomplete ? words.incomplete : t.stayed);
+      if (incomplete) toasts.show(words.incomplete);
+      else if (!isInside) toasts.show(t.stayed); // participants get a notice from the room
     });
 </script>
 

@@ -5,6 +5,7 @@
   import { useConnection, usePage, usePeople, useRoomPart } from "../state/context";
   import { previewRoom } from "../state/room/room-preview";
   import { findRoom, toRoomName } from "../text/room-name";
+  import { roomsToList } from "../text/room-order";
   import Modal from "../ui/Modal.svelte";
 
   interface Props {
@@ -23,7 +24,8 @@
   const t = $derived(language.t.moves);
 
   let rooms = $state.raw<readonly RoomSummary[]>([]);
-  const voiceRooms = $derived(rooms.filter(({ lasting }) => !lasting?.textOnly));
+  const viewer = $derived({ id: connection.user?.id, moderates: connection.may("arrange_rooms"), isOwn: () => false });
+  const voiceRooms = $derived(roomsToList(rooms, viewer).filter(({ lasting }) => !lasting?.textOnly));
   let other = $state("");
   let closed = false;
   onDestroy(() => (closed = true));

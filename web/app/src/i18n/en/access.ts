@@ -87,7 +87,7 @@ export const access = {
   stillInVoice: (names: string[]) => `Not deleted. These people must leave voice first: ${names.join(", ")}.`,
   promotion: {
     text: "A permanent room keeps its messages. Everyone here stays and is notified, and its invites and links keep working.",
-    guestHosts: "Guests who are hosts become speakers.",
+    guestHosts: "Guests will need an invite to come back, and those who are hosts become speakers.",
     keepChat: "Keep the chat so far",
     keepChatHint: "Everyone who can join the room can read it.",
     fromOutside: "Its chat will start empty. To keep it, join the room first.",

@@ -104,7 +104,8 @@ export const house = {
     more: "More settings",
     speak: "Who can speak?",
     speaks: { all: "Everyone", members: "Server members", hosts: "Hosts" },
-    speakHint: "Everyone else listens until a host invites them to speak.",
+    speakHint:
+      "Everyone else joins as a listener, unless they have the Speaker role under Members. A host can invite them to speak.",
     keep: "Message history",
     keeps: { forEver: "Forever", year: "1 year", month: "1 month", week: "1 week", nothing: "Off" },
     days: (n: number) => plural(n, "day", "days"),

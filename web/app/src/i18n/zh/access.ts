@@ -80,7 +80,7 @@ export const access: typeof en = {
   stillInVoice: (names) => `未删除。以下人员需要先离开语音：${names.join("、")}。`,
   promotion: {
     text: "永久房间会保留消息，邀请和链接继续有效。房间里的所有人都会留下，并收到通知。",
-    guestHosts: "担任主持人的访客将变为发言人。",
+    guestHosts: "访客再次加入时需要邀请，担任主持人的访客将变为发言人。",
     keepChat: "保留现有聊天记录",
     keepChatHint: "能加入此房间的人都可以查看。",
     fromOutside: "聊天记录将被清空。如需保留，请先加入房间。",

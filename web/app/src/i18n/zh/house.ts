@@ -94,7 +94,7 @@ export const house: typeof en.house = {
     more: "更多设置",
     speak: "谁可以发言？",
     speaks: { all: "所有人", members: "服务器成员", hosts: "主持人" },
-    speakHint: "其他人只能收听，直到主持人邀请其发言。",
+    speakHint: "其他人加入时只能收听，在“成员”中拥有发言人角色的除外。主持人可以邀请其发言。",
     keep: "消息保留期限",
     keeps: { forEver: "永久", year: "1 年", month: "1 个月", week: "1 周", nothing: "不保留" },
     days: (n) => `${n} 天`,
