@@ -32,4 +32,5 @@ test("a request with a secret at any depth goes on only with consent", async () 
 test("nothing is asked by default, nor about the user's own credential", () => {
   expect(new KeyGuard().review("post", { text: pairing })).toBeUndefined();
   expect(new KeyGuard(undefined, () => false).review("authenticate", { token: device })).toBeUndefined();
+  expect(new KeyGuard(undefined, () => false).review("sign_up", { resume: tokenOf({ sub: "gus" }) })).toBeUndefined();
 });

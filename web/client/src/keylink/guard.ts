@@ -84,9 +84,9 @@ function textsWithKeys(value: unknown): string[] {
   return textsIn(value).filter((text) => hasRoomKey(text));
 }
 
-/** A request's `token` is the user's own credential, which nobody else gets. */
+/** A request's `token` and `resume` are the user's own credentials, which nobody else gets. */
 function textsWithSecrets(value: object): string[] {
-  const posted = "token" in value ? { ...value, token: undefined } : value;
+  const posted = "token" in value || "resume" in value ? { ...value, token: undefined, resume: undefined } : value;
   return textsIn(posted).filter((text) => secretIn(text));
 }
 
