@@ -30,7 +30,7 @@
   const people = usePeople();
   const t = $derived(accessWords(language.locale));
   let kept = $state<string[]>([]);
-  // svelte-ignore state_referenced_locally -- initial value
+  // svelte-ignore state_referenced_locally
   let removed = $state.raw(stay.filter((reader) => needsRole(reader) && guests.includes(reader.user.id)));
 
   function confirm() {

@@ -23,7 +23,7 @@
     : ["members", "invited"];
   const choices = $derived(offered.map((value) => ({ value, ...t.enters[value] })));
   let keepChat = $state(true);
-  // svelte-ignore state_referenced_locally -- initial value
+  // svelte-ignore state_referenced_locally
   let enter = $state(isInside && isUnlisted(name, [...home.rooms.values()]) ? "invited" : offered[0]!);
 
   const promote = () =>
