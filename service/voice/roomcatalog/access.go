@@ -67,7 +67,8 @@ func (e *entry) isNamedBy(claims identity.Grants) bool {
 func (e *entry) hasRemoved(who identity.Identity) bool {
 	d, isDecided := e.people[who.User.ID]
 	isRevoked := isDecided && d.Role == "" && !d.VisitOnly && d.By != d.User
-	return who.Guest && e.RemoveUnadmitted && e.Enter == EnterInvited && isRevoked && d.At.UnixMilli() > who.Grants.Created
+	isStrict := e.RemoveUnadmitted && e.Enter == EnterInvited
+	return who.Guest && isStrict && isRevoked && d.At.UnixMilli() > who.Grants.Created
 }
 
 // wasKept reports whether a host has chosen to keep an invitation, when the room was narrowed or promoted.
