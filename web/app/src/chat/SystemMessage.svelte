@@ -1,6 +1,6 @@
 <script lang="ts">
   import { usePage, usePeople } from "../state/context";
-  import { describeSystemPost } from "../text/system-text";
+  import { describeSystemPost } from "../i18n/system-text";
   import type { Entry } from "../text/timeline";
   import Icon from "../ui/Icon.svelte";
 

@@ -4,7 +4,7 @@ import type { Locale } from "../i18n/language.svelte";
 import type { People } from "../state/app/people.svelte";
 import { duration } from "../text/duration";
 import { describeFiles } from "../text/files";
-import { describeSystemPost } from "../text/system-text";
+import { describeSystemPost } from "../i18n/system-text";
 import { previewOf } from "./preview";
 
 /** Describes a call's outcome. `name` is the peer's, and `own` is true for an outgoing call. */

@@ -2,7 +2,7 @@ import type { HubbubError, Ring, User } from "@hubbub/client";
 import { ringWords } from "../i18n/ring-words";
 import { useConnection, useHome, useNavigation, usePage } from "../state/context";
 import { describeRingProblem } from "./ring-problem";
-import { announceReaders } from "../room-settings/announce";
+import { announceReaders } from "../grants/announce";
 
 /** Rings others into the user's room or call. Create it during component initialization. */
 export class Ringer {

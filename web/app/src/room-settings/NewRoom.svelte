@@ -9,7 +9,7 @@
   import Field from "../ui/Field.svelte";
   import Modal from "../ui/Modal.svelte";
   import FormError from "../ui/FormError.svelte";
-  import { appRoomSettings } from "./announce";
+  import { appRoomSettings } from "../grants/announce";
   import { accessIn, createNamed, isDuplicate } from "./new-room";
   import RoomFields, { defaultPolicy, type RoomPolicy } from "./RoomFields.svelte";
 

@@ -6,7 +6,7 @@
   import { isUnlisted } from "../text/room-order";
   import Choices from "../ui/Choices.svelte";
   import FormError from "../ui/FormError.svelte";
-  import { appRoomSettings } from "./announce";
+  import { appRoomSettings } from "../grants/announce";
 
   /** Makes an ephemeral room persistent, with its links and participants and, if the host chooses, its chat. */
   let { name }: { name: string } = $props();

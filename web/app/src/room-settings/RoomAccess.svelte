@@ -12,7 +12,7 @@
   import Icon from "../ui/Icon.svelte";
   import Row from "../ui/Row.svelte";
   import { describeReader, titleOfGrant } from "../grants/grant-text";
-  import { announceReaders } from "./announce";
+  import { announceReaders } from "../grants/announce";
   import GrantRow from "./GrantRow.svelte";
 
   /** Everybody who can read or hear a room and why, and every way in, as the server's policy sees them. */

@@ -7,7 +7,7 @@
   import { useConnection, usePage } from "../state/context";
   import FormError from "../ui/FormError.svelte";
   import Row from "../ui/Row.svelte";
-  import { announceReaders } from "./announce";
+  import { announceReaders } from "../grants/announce";
 
   /** The roles of groups in a room. It is empty on a server without groups. */
   let { room }: { room: LastingRoom } = $props();

@@ -11,7 +11,7 @@
   import FormError from "../ui/FormError.svelte";
   import PersonPicker from "../ui/PersonPicker.svelte";
   import Row from "../ui/Row.svelte";
-  import { announceReaders } from "./announce";
+  import { announceReaders } from "../grants/announce";
 
   /** A room's role assignments, server mutes and bans. */
   let { room }: { room: LastingRoom } = $props();

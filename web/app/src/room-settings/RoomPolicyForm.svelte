@@ -11,7 +11,7 @@
   import FormError from "../ui/FormError.svelte";
   import { guardUnsaved, SharedEdits } from "../state/unsaved.svelte";
   import SaveBar from "../ui/SaveBar.svelte";
-  import { appRoomSettings } from "./announce";
+  import { appRoomSettings } from "../grants/announce";
   import DeleteRoom from "./DeleteRoom.svelte";
   import {
     endingGrants,

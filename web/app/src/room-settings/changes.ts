@@ -1,6 +1,6 @@
 import type { RoomLogEntry } from "@hubbub/client";
 import type { Dictionary } from "../i18n/en";
-import { appRoomSettings } from "./announce";
+import { appRoomSettings } from "../grants/announce";
 
 type Messages = Dictionary["house"]["room"];
 

@@ -140,7 +140,7 @@ export class MessageAlerts {
     // The Markdown parser is not in the first download. The signed-in view has loaded it.
     const [{ plain }, { describeSystemPost }] = await Promise.all([
       import("../../text/plain"),
-      import("../../text/system-text"),
+      import("../../i18n/system-text"),
       people?.loaded([post.from.id]),
     ]);
     const author = people?.label(post.from) ?? post.from.name;

@@ -1,8 +1,8 @@
 import type { ReadersChange, User } from "@hubbub/client";
-import type { Dictionary } from "../i18n/en";
-import { readers as en } from "../i18n/en/readers";
-import type { Locale } from "../i18n/language.svelte";
-import { readers as zh } from "../i18n/zh/readers";
+import type { Dictionary } from "./en";
+import { readers as en } from "./en/readers";
+import type { Locale } from "./language.svelte";
+import { readers as zh } from "./zh/readers";
 
 interface SystemPost {
   text: string;
