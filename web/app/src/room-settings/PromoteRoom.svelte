@@ -33,7 +33,7 @@
       const settings = { ...appRoomSettings, ...present, enter, keepLinks: true, protectCreator: true };
       const { incomplete } = await connection.client!.lastingRooms.promote(name, settings);
       if (incomplete) toasts.show(words.incomplete);
-      else if (!isInside) toasts.show(t.stayed); // participants get a notice from the room
+      else if (!isInside) toasts.show(words.done); // participants get a notice from the room
     });
 </script>
 
@@ -51,7 +51,7 @@
   <p><strong>{words.fromOutside}</strong></p>
 {/if}
 <button type="button" class="button primary" data-testid="keep-room" disabled={attempt.busy} onclick={promote}>
-  {t.stay}
+  {words.submit}
 </button>
 <FormError text={attempt.problem} />
 

@@ -191,7 +191,7 @@
       >
         {#each ["all", "members", "hosts"] as const as value (value)}<option {value}>{t.speaks[value]}</option>{/each}
       </select>
-      {#if terms.speak !== "all"}<p id="{id}-speak-hint">{t.speakHint}</p>{/if}
+      {#if terms.speak !== "all"}<p id="{id}-speak-hint">{accessWords(language.locale).speakHint}</p>{/if}
     </div>
     <div class="field">
       <label for="{id}-limit">{t.limit}</label>

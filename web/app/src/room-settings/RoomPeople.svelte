@@ -72,7 +72,7 @@
   }
 </script>
 
-<p>{room.enter === "invited" ? t.invitedOnly : t.openToMore}</p>
+<p>{accessWords(language.locale)[room.enter === "invited" ? "privateRoles" : "openRoles"]}</p>
 <div class="search">
   <PersonPicker
     label={t.add}

@@ -39,7 +39,7 @@
 
 {#if !room}
   <Modal title={titles.of(name)} testid="room-settings-dialog" onclose={closePage}>
-    <p>{t.passing}</p>
+    <p>{accessWords(language.locale).promotion.temporary}</p>
     {#if home.mayCreateRooms}<PromoteRoom {name} />{/if}
   </Modal>
 {:else}

@@ -85,7 +85,14 @@ export const access = {
   notKept: (names: string[]) => `Saved, but these people can’t be added by you, and were removed: ${names.join(", ")}.`,
   endsCall: "Everyone in voice will be disconnected.",
   stillInVoice: (names: string[]) => `Not deleted. These people must leave voice first: ${names.join(", ")}.`,
+  speakHint:
+    "Everyone else joins as a listener, unless they have the Speaker role under Members. A host can invite them to speak.",
+  privateRoles: "These people have a role. Access lists everyone who can read the room.",
+  openRoles: "People can join without a role.",
   promotion: {
+    temporary: "This room is temporary. It and its messages are deleted when the last person leaves.",
+    submit: "Make permanent",
+    done: "This room is now permanent.",
     text: "A permanent room keeps its messages. Everyone here stays and is notified, and its invites and links keep working.",
     guestHosts: "Guests will need an invite to come back, and those who are hosts become speakers.",
     keepChat: "Keep the chat so far",

@@ -78,7 +78,13 @@ export const access: typeof en = {
   notKept: (names) => `已保存，但您无法添加以下人员，他们已被移出：${names.join("、")}。`,
   endsCall: "所有人的语音连接都将断开。",
   stillInVoice: (names) => `未删除。以下人员需要先离开语音：${names.join("、")}。`,
+  speakHint: "其他人加入时只能收听，在“成员”中拥有发言人角色的除外。主持人可以邀请其发言。",
+  privateRoles: "以下成员拥有角色。“访问”中列出了所有能查看此房间的人。",
+  openRoles: "无需角色也可以加入。",
   promotion: {
+    temporary: "这是临时房间。最后一人离开后，房间和消息都会被删除。",
+    submit: "设为永久房间",
+    done: "已设为永久房间。",
     text: "永久房间会保留消息，邀请和链接继续有效。房间里的所有人都会留下，并收到通知。",
     guestHosts: "访客再次加入时需要邀请，担任主持人的访客将变为发言人。",
     keepChat: "保留现有聊天记录",
