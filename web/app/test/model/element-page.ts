@@ -10,7 +10,8 @@ const nothing = () => {};
 /** `<hubbub-room>` without its panel. Each action does what the element's button or the page's script does. */
 function openElement(token: () => Promise<string>, client?: Client) {
   const element = {
-    ...{ token, client, name: "", exclusive: true, followMoves: true, unattended: false, captions: false },
+    ...{ token, client, name: "", exclusive: true, followMoves: true, captions: false },
+    muteAfterAbsence: true,
     ...{ isConnected: true, people: [] },
     // A reloaded page has the same attribute.
     room: sessionStorage.getItem("room") ?? "",
