@@ -55,7 +55,9 @@ func (r *liveRoom) syncRecording() {
 	}
 	following := r.recorded.following
 	r.recorded.following = r.isActive()
-	if now.ID == r.recorded.ID {
+	// A follower that arrives in an empty room has no audio, and its part would only lengthen the recording.
+	arrivesInEmptyRoom := r.recorded.ID == "" && now.ID != "" && r.replica.Room().Len() == 0 && !r.core().Owns()
+	if now.ID == r.recorded.ID || arrivesInEmptyRoom {
 		return
 	}
 	recorder := r.rooms.cfg.Recorder()
