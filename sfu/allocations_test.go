@@ -36,8 +36,8 @@ func TestForwardingDoesNotAllocate(t *testing.T) {
 	allocations := func(receive func()) float64 {
 		return testing.AllocsPerRun(runs, func() {
 			r.now.Add(int64(10 * time.Millisecond))
-			anna.peer.worker.Enter()
-			defer anna.peer.worker.Leave()
+			entered := anna.peer.worker.Enter()
+			defer anna.peer.worker.Leave(entered)
 			receive()
 		})
 	}

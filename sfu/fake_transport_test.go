@@ -94,7 +94,7 @@ func withFakeTransports(s *SFU) *SFU {
 		return &fakeTransport{handler: h}, nil
 	}
 	for _, l := range s.workers {
-		l.Reports.Stop()
+		l.ManualReports = true
 	}
 	return s
 }
@@ -131,8 +131,8 @@ func (c *fakeClient) feedback(packets ...rtcp.Packet) {
 	c.t.Helper()
 	b, err := rtcp.Marshal(packets)
 	require.NoError(c.t, err)
-	c.peer.worker.Enter()
-	defer c.peer.worker.Leave()
+	entered := c.peer.worker.Enter()
+	defer c.peer.worker.Leave(entered)
 	c.peer.ReceiveRTCP(b)
 }
 

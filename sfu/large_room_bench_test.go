@@ -22,11 +22,11 @@ func BenchmarkLargeRoom(b *testing.B) {
 			worker := s.workers[0]
 			payload := [80]byte{voice20}
 			speak := func() {
-				worker.Do(func() {}) // waits for the worker's own goroutine, should that be sending
-				worker.Enter()       // so that all happens on this thread
+				worker.Do(func() {})      // waits for the worker's own goroutine, should that be sending
+				entered := worker.Enter() // so that all happens on this thread
 				speaker.Next(payload[:], 20, true)
 				speaker.peer.ReceiveRTP(speaker.Packet)
-				worker.Leave()
+				worker.Leave(entered)
 			}
 			speak()
 			for mergeAbove > 0 && worker.Counters.Merged.Load() < receivers {

@@ -106,3 +106,33 @@ func TestRelaysGetPlainPackets(t *testing.T) {
 	}
 	assert.Len(t, sent, int(speaker.seq), "sent by the relay")
 }
+
+func TestOverloadMergesAudioForListenersInSmallRooms(t *testing.T) {
+	for name, c := range map[string]struct {
+		mergeAbove, listeners int
+		want                  bool
+	}{
+		"three listeners":          {100, 3, true},
+		"a call with a muted side": {100, 1, false},
+		"merging is switched off":  {0, 3, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, r := newFakeRoom(t, Config{Workers: 2, Slots: 2, MergeAbove: c.mergeAbove})
+			speaker, other := joinFake(t, s, r, "speaker", 1, 2), joinFake(t, s, r, "other", 2, 2)
+			var listener *fakeClient
+			for i := range c.listeners {
+				listener = joinFake(t, s, r, fmt.Sprint("listener", i), uint32(3+i), 2)
+				listener.peer.SetPublishing(false)
+			}
+			require.False(t, merges(t, speaker, listener))
+			s.group.Overloaded.Add(1)
+			if c.want {
+				wait.Until(t, "the listener gets merged packets", func() bool { return merges(t, speaker, listener) })
+			}
+			assert.Equal(t, c.want, merges(t, speaker, listener))
+			assert.False(t, merges(t, speaker, other), "somebody who may speak")
+			s.group.Overloaded.Add(-1)
+			assert.False(t, merges(t, speaker, listener))
+		})
+	}
+}

@@ -55,12 +55,16 @@ type Attachment struct {
 
 func newRouter(s *SFU) *Router {
 	s.rooms.Add(1)
-	return &Router{
+	r := &Router{
 		sfu:         s,
 		audioFanout: audio.NewFanout(),
 		videoFanout: video.NewFanout(),
 		registry:    track.NewRegistry(),
 	}
+	if s.cfg.MergeAbove > 0 {
+		r.audioFanout.MergeUnderOverload(&s.group.Overloaded)
+	}
+	return r
 }
 
 // Attach adds a peer to the room. If it has enough audio slots for all other sources, each is assigned on return.

@@ -57,7 +57,7 @@ type Config struct {
 	// VideoSlots is the maximum number of video slots per peer. 0 disables video.
 	VideoSlots int
 	// MergeAbove is the number of a room's participants on this node above which listeners get merged packets (see
-	// package audio). 0 disables merging.
+	// package audio). Under overload, they do in smaller rooms too. 0 disables merging.
 	MergeAbove int
 	// MixAbove is the number of a room's participants on this node that must accept the mix before it starts (see
 	// Peer.AcceptMix). 0 disables it.

@@ -372,8 +372,8 @@ func (p *videoPerson) sendVideo(h rtp.Header, mid, rid, repaired string, payload
 	b, err := (&rtp.Packet{Header: h, Payload: payload}).Marshal()
 	require.NoError(p.t, err)
 	if !p.elsewhere {
-		p.peer.worker.Enter()
-		defer p.peer.worker.Leave()
+		entered := p.peer.worker.Enter()
+		defer p.peer.worker.Leave(entered)
 	}
 	p.peer.ReceiveRTP(b)
 }

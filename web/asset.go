@@ -7,6 +7,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"mime"
 	"net/http"
@@ -51,21 +52,42 @@ type asset struct {
 	name         string
 	contentType  string
 	cacheControl string
-	etag         string // without the quotes
-	plain        []byte
-	brotli       []byte        // nil unless the build made it
+	etag         func() string // without the quotes; made at the first call
+	plain        content
+	brotli       content       // nil unless the build made it
 	gzipped      func() []byte // made at the first call; nil when compression does not make it smaller
 }
 
-func newAsset(name string, content []byte) *asset {
-	sum := sha256.Sum256(content)
+// content opens a file's bytes. Those in the binary are never copied to the heap.
+type content func() io.ReadSeeker
+
+func inMemory(b []byte) content { return func() io.ReadSeeker { return bytes.NewReader(b) } }
+
+// inFiles returns the content of a file that is safe for concurrent reads and needs no closing, as in an [embed.FS].
+func inFiles(root fs.FS, name string) (content, error) {
+	file, err := root.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	info, err := file.Stat()
+	if err != nil {
+		return nil, err
+	}
+	at, isSeekable := file.(io.ReaderAt)
+	if !isSeekable {
+		return nil, fmt.Errorf("%s cannot be read at an offset", name)
+	}
+	return func() io.ReadSeeker { return io.NewSectionReader(at, 0, info.Size()) }, nil
+}
+
+func newAsset(name string, plain content) *asset {
 	a := &asset{
 		name:         name,
 		contentType:  contentType(name),
 		cacheControl: "no-cache", // cached, but revalidated by ETag
-		etag:         hex.EncodeToString(sum[:12]),
-		plain:        content,
-		gzipped:      sync.OnceValue(func() []byte { return compress(content) }),
+		etag:         sync.OnceValue(func() string { return digest(plain) }),
+		plain:        plain,
+		gzipped:      sync.OnceValue(func() []byte { return compress(plain) }),
 	}
 	if strings.HasPrefix(name, hashedDir) {
 		a.cacheControl = "public, max-age=31536000, immutable"
@@ -84,23 +106,29 @@ func contentType(name string) string {
 	return "application/octet-stream"
 }
 
+func digest(c content) string {
+	sum := sha256.New()
+	_, _ = io.Copy(sum, c()) // neither end can fail
+	return hex.EncodeToString(sum.Sum(nil)[:12])
+}
+
 // compress returns nil when that does not make it smaller.
-func compress(content []byte) []byte {
+func compress(c content) []byte {
 	var buf bytes.Buffer
 	z, err := gzip.NewWriterLevel(&buf, gzip.BestCompression)
 	if err != nil {
 		panic(err) // only an unknown level can do this
 	}
 	// A bytes.Buffer takes all writes, so neither call can fail.
-	_, _ = z.Write(content)
+	size, _ := io.Copy(z, c())
 	_ = z.Close()
-	if buf.Len() >= len(content) {
+	if int64(buf.Len()) >= size {
 		return nil
 	}
 	return buf.Bytes()
 }
 
-// loadAssets reads every file under root.
+// loadAssets opens every file under root.
 func loadAssets(root fs.FS) (map[string]*asset, error) {
 	assets := make(map[string]*asset)
 	err := fs.WalkDir(root, ".", func(name string, entry fs.DirEntry, err error) error {
@@ -110,12 +138,12 @@ func loadAssets(root fs.FS) (map[string]*asset, error) {
 		if entry.IsDir() || strings.HasSuffix(name, brotliSuffix) {
 			return nil
 		}
-		content, err := fs.ReadFile(root, name)
+		plain, err := inFiles(root, name)
 		if err != nil {
 			return err
 		}
-		assets[name] = newAsset(name, content)
-		if assets[name].brotli, err = fs.ReadFile(root, name+brotliSuffix); errors.Is(err, fs.ErrNotExist) {
+		assets[name] = newAsset(name, plain)
+		if assets[name].brotli, err = inFiles(root, name+brotliSuffix); errors.Is(err, fs.ErrNotExist) {
 			return nil
 		}
 		return err
@@ -131,20 +159,20 @@ func (a *asset) serve(w http.ResponseWriter, r *http.Request) {
 	header := w.Header()
 	header.Set("Content-Type", a.contentType)
 	header.Set("Cache-Control", a.cacheControl)
-	body, etag := a.plain, a.etag
+	body, etag := a.plain, a.etag()
 	if a.brotli != nil && accepts(r.Header, "br") {
 		header.Add("Vary", "Accept-Encoding")
 		header.Set("Content-Encoding", "br")
-		body, etag = a.brotli, a.etag+"-br"
+		body, etag = a.brotli, etag+"-br"
 	} else if gzipped := a.gzipped(); gzipped != nil {
 		header.Add("Vary", "Accept-Encoding")
 		if accepts(r.Header, "gzip") {
 			header.Set("Content-Encoding", "gzip")
-			body, etag = gzipped, a.etag+"-gzip" // another representation needs another strong tag (RFC 9110, 8.8.3.3)
+			body, etag = inMemory(gzipped), etag+"-gzip" // another representation needs another strong tag (RFC 9110, 8.8.3.3)
 		}
 	}
 	header.Set("ETag", `"`+etag+`"`)
-	http.ServeContent(w, r, a.name, time.Time{}, bytes.NewReader(body))
+	http.ServeContent(w, r, a.name, time.Time{}, body())
 }
 
 // accepts reads Accept-Encoding (RFC 9110, 12.5.3) as far as every browser writes it: the coding by

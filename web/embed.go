@@ -42,7 +42,7 @@ func IsBuilt() bool {
 // newHandler serves the app in root, or the placeholder if root has no index.html.
 func newHandler(root fs.FS, frameAncestors func() []string) (http.Handler, error) {
 	if _, err := fs.Stat(root, indexName); errors.Is(err, fs.ErrNotExist) {
-		return appHandler{index: newAsset(indexName, unbuilt), frameAncestors: frameAncestors}, nil
+		return appHandler{index: newAsset(indexName, inMemory(unbuilt)), frameAncestors: frameAncestors}, nil
 	}
 	assets, err := loadAssets(root)
 	if err != nil {

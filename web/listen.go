@@ -22,7 +22,7 @@ func ListenPage() http.Handler {
 }
 
 func newListenPage(content []byte) http.Handler {
-	page := newAsset(listenName, content)
+	page := newAsset(listenName, inMemory(content))
 	page.cacheControl = "no-store" // its URL has a secret, and is a stream for other clients
 	policy := strings.Join([]string{
 		"default-src 'none'",

@@ -252,13 +252,14 @@ func (c *Conn) HangUp() Status {
 // write is the writer goroutine. It sends queued frames, pings and finally the close frame.
 func (c *Conn) write() {
 	defer close(c.written)
-	ping := time.NewTicker(pingInterval)
+	ping := task.NewTicker(pingInterval)
 	defer ping.Stop()
 	for {
 		select {
 		case <-c.wake:
 			c.writeQueued()
 		case <-ping.C:
+			ping.Ticked()
 			if c.ws.WriteControl(websocket.PingMessage, nil, time.Now().Add(idleTimeout)) != nil {
 				c.HangUp()
 			}

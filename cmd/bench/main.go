@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/alecthomas/kong"
+
+	"hubbub/test/helpers/process"
 )
 
 type commandLine struct {
@@ -33,8 +35,12 @@ type runCommand struct {
 	JSON      string        `name:"json" placeholder:"FILE" help:"Write the results of all runs to this file."`
 	Add       bool          `help:"Append to the results already in the --json file."`
 	Heaps     string        `type:"existingdir" placeholder:"DIR" help:"Save the server's heap profile after each forwarding run in this directory."`
+	HalfCore  bool          `help:"Share the target's core with a busy loop, so that the target saturates before the load generator."`
 	List      bool          `help:"List the scenarios."`
 }
+
+// busyLoop runs until its parent has ended.
+const busyLoop = `while kill -0 $PPID; do :; done`
 
 func main() {
 	var commands commandLine
@@ -61,6 +67,14 @@ func (c *runCommand) Run(ctx context.Context) error {
 		return err
 	}
 	bench.heaps = c.Heaps
+	if c.HalfCore {
+		rival, err := bench.run(bench.cores.target, process.Config{Command: []string{"sh", "-c", busyLoop}})
+		if err != nil {
+			return err
+		}
+		defer rival.Kill() //nolint:errcheck // it also ends with this process
+		c.Retries = 0      // it would count as a disturbance
+	}
 	if c.Baseline != "" {
 		c.Subjects = slices.Insert(c.Subjects, slices.Index(c.Subjects, floorName)+1, baselineName)
 	}

@@ -116,6 +116,24 @@ func (t *target) warmUp(ctx context.Context) error {
 	return errors.Join(err, g.Close())
 }
 
+// measureEmpty measures the cost of a server that nobody uses.
+func measureEmpty(ctx context.Context, b *bench, name string, s *scenario, _ uint64) (f figures, err error) {
+	const span = 20 * time.Second // several rounds of most timers
+	err = b.withTarget(ctx, name, s, silent(1, 1), func(t *target, _ *loadtest.Generator) error {
+		if err := task.Sleep(ctx, settleTime); err != nil {
+			return err
+		}
+		cost, err := t.costOf(ctx, span)
+		if err != nil {
+			return err
+		}
+		memory, err := residentMemory(t.ID())
+		f = figures{cpuPerSecond: milliseconds(cost.target) / cost.elapsed.Seconds(), memoryInAll: memory / 1024}
+		return err
+	})
+	return f, err
+}
+
 // measureIdle measures the cost of participants who have a microphone but send nothing.
 func measureIdle(ctx context.Context, b *bench, name string, s *scenario, _ uint64) (f figures, err error) {
 	err = b.withTarget(ctx, name, s, s.plan, func(t *target, g *loadtest.Generator) error {

@@ -89,7 +89,25 @@ func silent(rooms, participants int) loadtest.Plan {
 	return loadtest.Plan{Rooms: rooms, Participants: participants, Microphones: participants, Slots: slots}
 }
 
-var scenarios = []*scenario{
+// roomsOfThirty raises the usual load in steps, to find how much a core carries.
+func roomsOfThirty() (steps []*scenario) {
+	for _, rooms := range []int{16, 20, 24, 28, 32, 36, 40, 44, 48, 56, 64, 72} {
+		steps = append(steps, &scenario{
+			name: fmt.Sprint("rooms", rooms), title: fmt.Sprint(rooms, " rooms of 30, 3 speak in each"),
+			floor: true, optIn: true, plan: speaking(rooms, 30, 3, slots), measure: measureMedia,
+		})
+	}
+	return steps
+}
+
+var scenarios = append([]*scenario{
+	{name: "empty", title: "an empty server", once: true, measure: measureEmpty},
+	{name: "empty-node", title: "an empty node of three", once: true, nodes: 3, measure: measureEmpty},
+	// The difference between the two is the memory of 800 listeners.
+	{name: "listeners200", title: "4 rooms of 50, 1 speaks in each", optIn: true,
+		plan: speaking(4, 50, 1, slots), measure: measureMedia},
+	{name: "listeners1000", title: "20 rooms of 50, 1 speaks in each", optIn: true,
+		plan: speaking(20, 50, 1, slots), measure: measureMedia},
 	{name: "50x1", title: "one room of 50, 1 speaks", floor: true,
 		plan: speaking(1, 50, 1, slots), measure: measureMedia},
 	{name: "50x3", title: "one room of 50, 3 speak", floor: true,
@@ -207,7 +225,7 @@ var scenarios = []*scenario{
 		plan:    speaking(1, 50, 3, slots),
 		measure: measureMedia,
 	},
-}
+}, roomsOfThirty()...)
 
 // twoWorkers overrides the single media worker of all other scenarios.
 var twoWorkers = []string{"--lanes=2"}

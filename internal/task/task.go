@@ -110,13 +110,45 @@ func (g *Group) Loop(ctx context.Context, f func()) {
 	})
 }
 
-// Every calls f at each interval until ctx ends.
+// UntilTick returns the time to the next multiple of interval. Timers that fire together wake the process only once.
+func UntilTick(interval time.Duration) time.Duration {
+	left := interval - time.Duration(time.Now().UnixNano())%interval
+	if left < interval/50 { // the last tick came early, because the wall clock is being adjusted
+		left += interval
+	}
+	return left
+}
+
+// Ticker is like time.Ticker, but ticks together with the others, on whole seconds or multiples of a shorter interval.
+// The first tick may therefore come up to a second early. Call Ticked after each.
+type Ticker struct {
+	*time.Ticker
+
+	interval time.Duration // until Ticked has set it
+}
+
+// NewTicker starts a Ticker, which the caller must stop.
+func NewTicker(interval time.Duration) *Ticker {
+	grid := min(interval, time.Second)
+	return &Ticker{time.NewTicker(interval - grid + UntilTick(grid)), interval}
+}
+
+// Ticked ends the shorter first interval.
+func (t *Ticker) Ticked() {
+	if t.interval > 0 {
+		t.Reset(t.interval)
+		t.interval = 0
+	}
+}
+
+// Every calls f at each tick of a Ticker until ctx ends.
 func Every(ctx context.Context, interval time.Duration, f func()) {
-	tick := time.NewTicker(interval)
+	tick := NewTicker(interval)
 	defer tick.Stop()
 	for {
 		select {
 		case <-tick.C:
+			tick.Ticked()
 			f()
 		case <-ctx.Done():
 			return

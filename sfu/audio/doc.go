@@ -5,7 +5,8 @@
 //
 // In a large room, listen-only subscribers get two consecutive Opus packets of a source repacketized as one, which
 // nearly halves the forwarding cost. The room's merger builds each merged packet once for all subscribers. Publishers
-// get every packet immediately and unmerged ("plain").
+// get every packet immediately and unmerged ("plain"). While a media worker is near saturation, that applies to every
+// room with three such subscribers, so that the node adds delay before it drops packets.
 //
 // Merged packets of concurrent speakers are sent together. Equal-sized datagrams to one address cost the kernel half as
 // much (UDP GSO), so packets are padded by up to a third of their length.

@@ -12,8 +12,9 @@ import (
 // is copy-on-write, so forwarding takes no lock.
 type Fanout struct {
 	groups     atomic.Pointer[[]*subscriberGroup]
-	merging    atomic.Bool
-	bitrateCap atomic.Int32 // kbit/s per source; 0: unlimited
+	merging    atomic.Bool   // because of the room's size
+	overloaded *atomic.Int32 // see MergeUnderOverload; may be nil
+	bitrateCap atomic.Int32  // kbit/s per source; 0: unlimited
 	merger     merger
 	taps       [tapKinds]atomic.Pointer[Tap] // nil unless recording or transcribing
 	filled     []*track.Track                // tracks of the last fill; accessed only by Update and Remove
@@ -36,6 +37,10 @@ type subscriberGroup struct {
 	// Cache of the slots that get unmerged packets. Worker only.
 	plain      []*Slots
 	plainValid bool
+
+	// See countListeners.
+	listeners atomic.Int32
+	countAt   time.Duration // worker only
 }
 
 // Sink passes a room's audio to another node or to a Feed's consumer. All methods are called on its worker.
@@ -58,6 +63,44 @@ func NewFanout() *Fanout {
 // SetMerging sets whether listen-only subscribers may get merged packets.
 func (a *Fanout) SetMerging(merging bool) { a.merging.Store(merging) }
 
+// MergeUnderOverload also allows merged packets while a count of overloaded workers is positive. Call it before use.
+func (a *Fanout) MergeUnderOverload(overloaded *atomic.Int32) { a.overloaded = overloaded }
+
+const (
+	// minListeners is the number of subscribers with merged packets from which merging saves more than it costs. A 1:1
+	// call never has as many.
+	minListeners  = 3
+	countInterval = 500 * time.Millisecond
+)
+
+func (a *Fanout) isOverloaded() bool { return a.overloaded != nil && a.overloaded.Load() > 0 }
+
+func (a *Fanout) isMerging() bool {
+	if a.merging.Load() || !a.isOverloaded() {
+		return a.merging.Load()
+	}
+	listeners := int32(0)
+	for _, l := range *a.groups.Load() {
+		listeners += l.listeners.Load()
+	}
+	return listeners >= minListeners
+}
+
+// countListeners counts, during an overload, the subscribers that could take merged packets.
+func (l *subscriberGroup) countListeners(now time.Duration) {
+	if !l.fanout.isOverloaded() || now < l.countAt {
+		return
+	}
+	listeners := int32(0)
+	for _, s := range l.slots {
+		if s.mayTakeMerged() {
+			listeners++
+		}
+	}
+	l.listeners.Store(listeners)
+	l.countAt = now + countInterval
+}
+
 // SetBitrateCap sets the maximum bitrate per source in kbit/s; 0 means unlimited. Excess packets are dropped, so a
 // flooding publisher degrades only its own audio.
 func (a *Fanout) SetBitrateCap(kbit int) { a.bitrateCap.Store(int32(kbit)) }
@@ -77,7 +120,7 @@ func (a *Fanout) Update(slots []*Slots, relays map[Sink]*Queue, tracks []*track.
 		i := slices.IndexFunc(lanes, func(other *subscriberGroup) bool { return other.queue == l })
 		if i < 0 {
 			i = len(lanes)
-			lanes = append(lanes, &subscriberGroup{fanout: a, queue: l})
+			lanes = append(lanes, a.newGroup(l))
 		}
 		return lanes[i]
 	}
@@ -121,6 +164,17 @@ func (a *Fanout) Update(slots []*Slots, relays map[Sink]*Queue, tracks []*track.
 		})
 	}
 	a.groups.Store(&lanes)
+}
+
+// newGroup keeps the count of the group that it replaces, so that a join does not interrupt merging.
+func (a *Fanout) newGroup(queue *Queue) *subscriberGroup {
+	group := &subscriberGroup{fanout: a, queue: queue}
+	for _, old := range *a.groups.Load() {
+		if old.queue == queue {
+			group.listeners.Store(old.listeners.Load())
+		}
+	}
+	return group
 }
 
 // Remove removes an unpublished track from all slots.

@@ -61,7 +61,7 @@ type speaker struct {
 func (a *Fanout) Distribute(p *Packet, owner Owner) {
 	p.updateTrack()
 	m := &a.merger
-	if !a.merging.Load() && m.waiting.Load() == 0 {
+	if !a.isMerging() && m.waiting.Load() == 0 {
 		a.deliver(delivery{packet: p})
 		return
 	}
@@ -81,7 +81,7 @@ func (m *merger) recoverPanic(owner Owner) {
 }
 
 func (m *merger) push(p *Packet, owner Owner, now time.Time) {
-	if !m.fanout.merging.Load() {
+	if !m.fanout.isMerging() {
 		m.flushAll(nil)
 		m.fanout.deliver(delivery{packet: p})
 		return

@@ -98,6 +98,7 @@ func (l *Queue) Send() {
 			d.release()
 			return // a burst of its own, since it is long
 		}
+		to.countListeners(now)
 		slots := to.separate()
 		switch {
 		case d.plainOnly:

@@ -174,7 +174,7 @@ func (s *Slots) remove(t *track.Track) {
 // clients that do not publish, and so will not notice the delay, and whose loss is low enough to tolerate gaps twice as
 // long.
 func (s *Slots) updateMode(now time.Duration) {
-	s.takesMerged = s.fitMerged && !s.client.MaySpeak() && !s.client.Loss.Heavy()
+	s.takesMerged = s.mayTakeMerged()
 	if !s.warmingUp {
 		return
 	}
@@ -185,6 +185,10 @@ func (s *Slots) updateMode(now time.Duration) {
 			s.warmingUp = s.warmingUp || stream.warmingUp
 		}
 	}
+}
+
+func (s *Slots) mayTakeMerged() bool {
+	return s.fitMerged && !s.client.MaySpeak() && !s.client.Loss.Heavy()
 }
 
 // wantsPlain reports whether any slot gets plain packets.

@@ -47,6 +47,9 @@ func countDrops(name, help string, drops func(*Worker) *[Causes]atomic.Uint64, c
 
 // timeFamilies have counters of nanoseconds, which are reported as seconds.
 var timeFamilies = []family{
+	count("hubbub_sfu_worker_busy_seconds_total",
+		"Time that the media workers have spent handling packets, including their waits for a CPU.",
+		func(l *Worker) *atomic.Uint64 { return &l.Worked }),
 	count("hubbub_sfu_mix_concealed_seconds_total",
 		"Gaps in the sources of live mixes, from lost or late packets, or while a source had no slot. "+
 			"Each mix of a source counts.",
@@ -82,7 +85,7 @@ var families = []family{
 		func(l *Worker) *atomic.Uint64 { return &l.BytesOut },
 	),
 	count("hubbub_sfu_merged_packets_total",
-		"Outbound audio packets that merge two Opus packets, sent to listeners in large rooms.",
+		"Outbound audio packets that merge two Opus packets, sent to listeners in large rooms or under overload.",
 		func(l *Worker) *atomic.Uint64 { return &l.Merged }),
 	count(
 		"hubbub_sfu_mixed_packets_total",
@@ -174,6 +177,8 @@ var (
 		nil,
 		nil,
 	)
+	overloadedDesc = prometheus.NewDesc("hubbub_sfu_overloaded_workers",
+		"Media workers near saturation. While there is one, listeners get merged packets in rooms of any size.", nil, nil)
 	roomsDesc  = prometheus.NewDesc("hubbub_sfu_rooms", "Rooms with a media router on this node.", nil, nil)
 	relaysDesc = prometheus.NewDesc("hubbub_sfu_relays", "Relay links to other nodes, one per room and node.", nil, nil)
 	delayDesc  = prometheus.NewDesc("hubbub_sfu_forwarding_delay_seconds",
@@ -198,7 +203,7 @@ func allCauses() []Cause {
 // Describe sends the descriptors of all metrics.
 func Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{
-		peersDesc, webSocketsDesc, roomsDesc, relaysDesc, delayDesc, roundTripDesc, bandwidthDesc,
+		peersDesc, webSocketsDesc, overloadedDesc, roomsDesc, relaysDesc, delayDesc, roundTripDesc, bandwidthDesc,
 	} {
 		ch <- d
 	}
@@ -213,12 +218,16 @@ func Collect(ch chan<- prometheus.Metric, workers []*Worker, rooms int64, bandwi
 	gauge := func(d *prometheus.Desc, value int64, labels ...string) {
 		ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, float64(value), labels...)
 	}
-	var relays, webSockets int64
+	var relays, webSockets, overloaded int64
 	for i, l := range workers {
 		gauge(peersDesc, l.Peers.Load(), strconv.Itoa(i))
 		relays += l.Relays.Load()
 		webSockets += l.WebSockets.Load()
+		if l.Overloaded.Load() {
+			overloaded++
+		}
 	}
+	gauge(overloadedDesc, overloaded)
 	gauge(webSocketsDesc, webSockets)
 	gauge(roomsDesc, rooms)
 	gauge(relaysDesc, relays)

@@ -85,6 +85,8 @@ type Worker struct {
 	Panics               atomic.Uint64
 	SocketErrors         atomic.Uint64
 	Peers, Relays        atomic.Int64
+	Worked               atomic.Uint64 // nanoseconds
+	Overloaded           atomic.Bool
 	Video                Video
 	Relayed              Relay
 	Mixing               Mixing

@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/pion/stun/v4"
 	"github.com/stretchr/testify/assert"
@@ -166,8 +167,8 @@ func FuzzSTUNUfrag(f *testing.F) {
 // idle is for readers whose datagrams have no effect.
 type idle struct{}
 
-func (idle) Enter() {}
-func (idle) Leave() {}
+func (idle) Enter() time.Duration { return 0 }
+func (idle) Leave(time.Duration)  {}
 
 // A datagram that panics the gate is dropped. No connection is closed, since the sender is unauthenticated.
 func TestGateRecoversFromPanic(t *testing.T) {

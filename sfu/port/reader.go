@@ -60,8 +60,8 @@ func (r *Reader) run() {
 
 // handle dispatches n received datagrams. The resulting packets are sent before it returns.
 func (r *Reader) handle(n int) {
-	r.sender.Enter()
-	defer r.sender.Leave()
+	began := r.sender.Enter()
+	defer r.sender.Leave(began)
 	for i := range n {
 		if datagram, from, owner := r.Filter(i); owner != nil {
 			owner.Receiver.Receive(datagram, Path{r.Origin(i), from})

@@ -46,8 +46,8 @@ func newTestServer(t testing.TB) *testServer {
 // noSender is for ports whose datagrams trigger no batched sends.
 type noSender struct{}
 
-func (noSender) Enter() {}
-func (noSender) Leave() {}
+func (noSender) Enter() time.Duration { return 0 }
+func (noSender) Leave(time.Duration)  {}
 
 // testHandler records a transport's events.
 type testHandler struct{ connected, gone atomic.Bool }

@@ -28,6 +28,8 @@ type Group struct {
 	Epoch   time.Time
 	Now     func() time.Duration // time since Epoch
 	Streams atomic.Uint64        // last stream ID assigned
+	// Overloaded counts the workers that are near saturation.
+	Overloaded atomic.Int32
 }
 
 // WallClock converts a time on the workers' clock to wall time.
@@ -38,10 +40,14 @@ func (g *Group) WallClock(now time.Duration) time.Time { return g.Epoch.Add(now)
 // goroutine.
 type Worker struct {
 	*Group
-	Counters   metrics.Worker
-	Port       *port.Port
-	Opener     transport.Opener // opens the clients' transports
-	Reports    *time.Ticker     // triggers Report; tests may call it directly
+	Counters metrics.Worker
+	Port     *port.Port
+	Opener   transport.Opener // opens the clients' transports
+	// ManualReports is for tests, which set it before the first client and call Report themselves.
+	ManualReports bool
+
+	reports    *time.Timer // armed while there are clients
+	load       loadMeter
 	audioQueue Queue
 	backlog    backlog
 
@@ -95,7 +101,8 @@ func Open(c Config) (*Worker, error) {
 	if l.Opener, err = c.OpenTransports(l.Port); err != nil {
 		return nil, errors.Join(fmt.Errorf("open media worker: %w", err), l.Port.Close())
 	}
-	l.Reports = time.NewTicker(reportInterval)
+	l.reports = time.NewTimer(reportInterval)
+	l.reports.Stop()
 	l.done.Go(l.run)
 	return l, nil
 }
@@ -114,6 +121,9 @@ func (l *Worker) AddClient(c *Client) {
 	l.clientsMu.Lock()
 	defer l.clientsMu.Unlock()
 	l.clients[c] = struct{}{}
+	if len(l.clients) == 1 && !l.ManualReports {
+		l.reports.Reset(task.UntilTick(reportInterval))
+	}
 }
 
 // RemoveClient removes a client. It gets no reports after this returns.
@@ -142,16 +152,20 @@ func (l *Worker) Notify() {
 
 // Enter marks the start of handling received datagrams. What is queued until Leave is sent by that call, without waking
 // the worker's goroutine.
-func (l *Worker) Enter() { l.entered.Add(1) }
+func (l *Worker) Enter() (began time.Duration) {
+	l.entered.Add(1)
+	return l.Now()
+}
 
 // Leave ends an Enter and sends one burst of queued audio and one of deferred packets. The worker's goroutine sends the
 // rest, or all of it if the lock is contended.
-func (l *Worker) Leave() {
+func (l *Worker) Leave(began time.Duration) {
 	if l.ready() && l.mu.TryLock() {
 		l.burst(l.sendBacklog)
 		l.mu.Unlock()
 	}
 	l.entered.Add(-1)
+	l.worked(began)
 	if l.ready() {
 		task.Wake(l.wake)
 	}
@@ -172,21 +186,35 @@ func (l *Worker) Do(f func()) {
 func (l *Worker) Send(f func()) { l.Do(func() { l.burst(f) }) }
 
 func (l *Worker) run() {
-	defer l.Reports.Stop()
+	defer l.reports.Stop()
 	for {
 		select {
 		case <-l.wake:
 			l.mu.Lock()
+			began := l.Now()
 			l.burst(l.sendBacklog)
 			l.mu.Unlock()
+			l.worked(began)
 			if l.ready() {
 				task.Wake(l.wake)
 			}
-		case <-l.Reports.C:
+		case <-l.reports.C:
+			began := l.Now()
 			l.Report()
+			l.worked(began)
+			l.scheduleReport()
 		case <-l.stop:
 			return
 		}
+	}
+}
+
+// scheduleReport lets a worker without clients sleep, once it has noticed the end of an overload.
+func (l *Worker) scheduleReport() {
+	l.clientsMu.Lock()
+	defer l.clientsMu.Unlock()
+	if len(l.clients) > 0 || l.Counters.Overloaded.Load() {
+		l.reports.Reset(task.UntilTick(reportInterval))
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"hubbub/api/online"
+	"hubbub/internal/task"
 	"hubbub/service/chat/conversation/postdb"
 )
 
@@ -64,16 +65,7 @@ func (s *core) recordActivity(e event, reached map[*online.Client]struct{}) {
 
 // activityLoop periodically notifies clients of new messages in rooms they have not opened.
 func (s *core) activityLoop() {
-	ticker := time.NewTicker(activityInterval)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-s.ctx.Done():
-			return
-		case <-ticker.C:
-			s.Hub.Enqueue(s.flushActivity)
-		}
-	}
+	task.Every(s.ctx, activityInterval, func() { s.Hub.Enqueue(s.flushActivity) })
 }
 
 // flushActivity notifies devices that show a conversation list of the rooms with new messages since the last flush.

@@ -86,6 +86,7 @@ type Recordings struct {
 
 	ctx     context.Context
 	ready   chan struct{} // wakes the write loop
+	begun   chan struct{} // wakes the collect loop
 	waiting chan struct{} // wakes the finish loop
 
 	mu      sync.Mutex
@@ -98,6 +99,7 @@ func New(ctx context.Context, cfg Config) *Recordings {
 		Config:  cfg,
 		ctx:     ctx,
 		ready:   make(chan struct{}, 1),
+		begun:   make(chan struct{}, 1),
 		waiting: make(chan struct{}, 1),
 		writers: make(map[string]*writer),
 	}
@@ -219,6 +221,7 @@ func (r *Recordings) Begin(name string, rec room.Recording, tap *sfu.Tap) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.writers[w.id] = w
+	task.Wake(r.begun)
 	task.Wake(r.ready)
 }
 
@@ -232,22 +235,34 @@ func (r *Recordings) End(ended room.Recording, reason live.RecordingEnd, at time
 	task.Wake(r.ready)
 }
 
-// collect periodically drains the audio taps.
+// collect periodically drains the audio taps, while there are any.
 func (r *Recordings) collect() {
-	task.Every(r.ctx, collectInterval, func() {
+	for {
+		select {
+		case <-r.tickWhileRecording(collectInterval):
+		case <-r.begun:
+		case <-r.ctx.Done():
+			return
+		}
 		for _, w := range r.all() {
 			w.collect()
 		}
-	})
+	}
+}
+
+// tickWhileRecording returns nil without writers.
+func (r *Recordings) tickWhileRecording(interval time.Duration) <-chan time.Time {
+	if len(r.all()) == 0 {
+		return nil
+	}
+	return time.After(task.UntilTick(interval))
 }
 
 // write persists audio until the context is done, then flushes the rest.
 func (r *Recordings) write() {
-	ticker := time.NewTicker(writeInterval)
-	defer ticker.Stop()
 	for {
 		select {
-		case <-ticker.C:
+		case <-r.tickWhileRecording(writeInterval):
 		case <-r.ready:
 		case <-r.ctx.Done():
 			ctx, cancel := context.WithTimeout(context.WithoutCancel(r.ctx), shutdownTimeout)

@@ -115,8 +115,8 @@ func (t *Transport) receive(l *link, b []byte) (refusal Status, refused bool) {
 	if arrived.needsAcknowledge {
 		l.sendHeader()
 	}
-	t.sender.Enter()
-	defer t.sender.Leave()
+	entered := t.sender.Enter()
+	defer t.sender.Leave(entered)
 	t.whileOpen(func() {
 		for packet := range m.packets() {
 			t.late.count(arrived.isLate)
