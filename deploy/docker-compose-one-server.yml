@@ -21,10 +21,12 @@ services:
     sysctls: { net.ipv4.ip_unprivileged_port_start: 0 }
     volumes: ["hubbub:/data"]
 
-# Without IPv6 here, all IPv6 clients arrive from the gateway, and share its limits and bans. Needs Docker 27 or later.
+# Without IPv6 here, all IPv6 clients arrive from the gateway, and share its limits and bans. Before Docker 27, that
+# also needs `ip6tables` in daemon.json, and the network does not start without a subnet.
 networks:
   default:
     enable_ipv6: true
+    ipam: { config: [{ subnet: "fd68:7562:6275:6200::/64" }] }
 
 volumes:
   hubbub:

@@ -100,6 +100,11 @@ func (m *Mirror) Refresh(ctx context.Context) error {
 			after = m.version.Load().Last
 		}
 		last, err := m.cache.Load(limited, after)
+		if err == nil && last < after {
+			m.cfg.Log.Warn("the database has lost changes, reading a mirrored table again", "had", after, "has", last)
+			after = 0
+			last, err = m.cache.Load(limited, after)
+		}
 		if err != nil && !m.failing && ctx.Err() == nil {
 			m.failing = true
 			m.cfg.Log.Warn("failed to read a mirrored table, retrying", "loaded", m.version.Load() != nil, "err", err)

@@ -9,7 +9,7 @@ import (
 	"hubbub/cluster/rpc"
 )
 
-// A table's name and this suffix is the RPC kind that returns a node's version. Nodes of v0.1.0 do not know it.
+// A table's name and this suffix is the RPC kind that returns a node's version.
 const kindVersion = " version"
 
 // version says how current a node's copy is.

@@ -1,12 +1,15 @@
 package storage
 
 import (
+	"context"
 	"database/sql"
+	"database/sql/driver"
 	"errors"
 	"io"
 	"log/slog"
 	"net/url"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -20,6 +23,10 @@ import (
 
 // connectTimeout applies unless the URL has a connect_timeout.
 const connectTimeout = 3 * time.Second
+
+// limitIdleTransaction makes the server end a transaction whose node has died or is paused, and so release its locks.
+// It is a statement, because PgBouncer refuses the setting at startup and shares sessions.
+const limitIdleTransaction = "SET LOCAL idle_in_transaction_session_timeout = '10s'"
 
 // maxConnections lets four nodes fit into PostgreSQL's default of 100 connections.
 const maxConnections = 20
@@ -45,7 +52,33 @@ func PostgresConfig(address string) (*pgx.ConnConfig, error) {
 	if config.DefaultQueryExecMode == pgx.QueryExecModeCacheStatement {
 		config.DefaultQueryExecMode = pgx.QueryExecModeCacheDescribe
 	}
+	if config.ValidateConnect == nil && hasSeveralHosts(config) {
+		config.ValidateConnect = pgconn.ValidateConnectTargetSessionAttrsReadWrite
+	}
 	return config, nil
+}
+
+// hasSeveralHosts reports whether the URL lists a standby. The only host is used even while it is read-only, since
+// reading still helps.
+func hasSeveralHosts(config *pgx.ConnConfig) bool {
+	return slices.ContainsFunc(config.Fallbacks,
+		func(other *pgconn.FallbackConfig) bool { return other.Host != config.Host || other.Port != config.Port })
+}
+
+// newPool returns a pool that keeps no read-only connection. After a switchover, the address leads to the new primary,
+// but an old connection would stay on the standby.
+func newPool(config *pgx.ConnConfig) *sql.DB {
+	isUsableAfter := config.OnPgError
+	config.OnPgError = func(conn *pgconn.PgConn, err *pgconn.PgError) bool {
+		return err.Code != readOnlyTransaction && isUsableAfter(conn, err)
+	}
+	return stdlib.OpenDB(*config, stdlib.OptionResetSession(func(_ context.Context, conn *pgx.Conn) error {
+		// Reported since PostgreSQL 14 ("Asynchronous Operations" in the manual's chapter on the protocol).
+		if conn.PgConn().ParameterStatus("in_hot_standby") == "on" {
+			return driver.ErrBadConn
+		}
+		return nil
+	}))
 }
 
 func openPostgres(at Location, log *slog.Logger) (*DB, error) {
@@ -61,7 +94,7 @@ func openPostgres(at Location, log *slog.Logger) (*DB, error) {
 		// Log once: a warning such as a collation version mismatch repeats on every connection.
 		warned.Do(func() { log.Warn("PostgreSQL warning", "message", n.Message, "detail", n.Detail, "hint", n.Hint) })
 	}
-	pool := stdlib.OpenDB(*config)
+	pool := newPool(config)
 	pool.SetMaxOpenConns(min(max(8, 4*runtime.NumCPU()), maxConnections))
 	pool.SetMaxIdleConns(4)
 	pool.SetConnMaxIdleTime(5 * time.Minute)

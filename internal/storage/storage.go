@@ -163,6 +163,11 @@ func (db *DB) transact(ctx context.Context, f func(Querier) error) error {
 		return fmt.Errorf("begin a transaction: %w", err)
 	}
 	defer tx.Rollback() //nolint:errcheck // without effect after Commit, and the first error counts
+	if db.Postgres() {
+		if _, err := tx.ExecContext(ctx, limitIdleTransaction); err != nil {
+			return fmt.Errorf("begin a transaction: %w", err)
+		}
+	}
 	if err := f(traced{tx, db.system()}); err != nil {
 		return err
 	}
@@ -185,6 +190,7 @@ const (
 	classResources       = "53"
 	classIntervention    = "57"
 	readOnlyTransaction  = "25006"
+	idleTransactionEnded = "25P03"
 )
 
 func isContention(err error) bool {
@@ -235,7 +241,7 @@ func isUnavailable(err error) bool {
 		case classConnection, classResources, classIntervention:
 			return true
 		}
-		return pgErr.Code == readOnlyTransaction
+		return pgErr.Code == readOnlyTransaction || pgErr.Code == idleTransactionEnded
 	}
 	if sqliteErr, ok := errors.AsType[*sqlite.Error](err); ok {
 		switch sqliteErr.Code() & 0xff { // primary result code
