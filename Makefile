@@ -25,6 +25,8 @@ TIER ?= core
 ifeq ($(filter core ci all,$(TIER)),)
 $(error TIER is "$(TIER)", but must be core, ci or all)
 endif
+# The sizes that `make bench-cluster` drains and kills a node at.
+ROOMS ?= 500,2000,5000
 # Scenarios and repetitions of `make bench`; `bin/bench/bench run --list` lists the scenarios.
 BENCH ?=
 RUNS ?= 3
@@ -335,10 +337,11 @@ bench-release: ## Benchmarks: Compare with an earlier release; RELEASE=v0.1.0 BE
 	$(MAKE) bench BENCHFLAGS="--subjects=lean --baseline=$(RELEASED) $(BENCHFLAGS)"
 
 .PHONY: bench-cluster
-bench-cluster: ## Benchmarks: Compare chat latency and the join rate with an earlier release, on one node and on three (3 min)
+bench-cluster: ## Benchmarks: Compare chat latency and the join rate with an earlier release; drain and kill a node with 5,000 rooms (6 min)
 	$(MAKE) $(RELEASED)
 	scripts/install-test-deps all
 	go test -count=1 -v ./test/blackbox/cluster -run=TestSpeed -release=$(CURDIR)/$(RELEASED) | grep -v -E '^ *(===|--- PASS)'
+	ulimit -n 20000 && go test -count=1 -v ./test/blackbox/cluster -run=TestScale -rooms=$(ROOMS)
 
 .PHONY: bench-quick
 bench-quick: ## Benchmarks: One short run without large rooms (2 min)

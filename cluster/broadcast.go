@@ -28,7 +28,7 @@ const (
 	// behindTimeout limits asking the other nodes whether a node is behind.
 	behindTimeout = 500 * time.Millisecond
 
-	// kindBehind asks for backlog.isBehind. Nodes of v0.1.0 do not know it.
+	// kindBehind asks for backlog.isBehind.
 	kindBehind = "behind"
 )
 

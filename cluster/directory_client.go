@@ -41,7 +41,7 @@ const (
 	opLocate   = "locate"
 	opTakeover = "succeed"
 	opHandover = "take"  // a handover
-	opProbe    = "probe" // fails with ErrOwnerAlive if the node reaches the lost owner; since node.Merging
+	opProbe    = "probe" // fails with ErrOwnerAlive if the node reaches the lost owner
 )
 
 const (

@@ -139,7 +139,7 @@ func (d *Directory) isWitnessed(ctx context.Context, lost Claim) bool {
 		var alive atomic.Bool
 		var probing sync.WaitGroup
 		witnesses := slices.DeleteFunc(slices.Clone(v.sorted), func(n node.Member) bool {
-			return n.Process == d.self || n.Process == lost.Owner || n.Capability < node.Merging
+			return n.Process == d.self || n.Process == lost.Owner
 		})
 		for _, witness := range witnesses[:min(len(witnesses), maxWitnesses)] {
 			probing.Go(func() {

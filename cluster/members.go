@@ -53,6 +53,8 @@ type MembersConfig struct {
 	// OnChange, if not nil, is called for each change of the other members, in order, from one goroutine. It may block;
 	// changes in the meantime are coalesced.
 	OnChange func(MemberEvent)
+	// OnClock, if not nil, gets the time in each response to this node's probes. It must not block.
+	OnClock func(name string, theirs time.Time, roundTrip time.Duration)
 	// Logger may be nil.
 	Logger *slog.Logger
 	// LongTimeouts is for tests with real sockets on busy machines, in which no node dies. It lengthens the timeouts
@@ -91,6 +93,7 @@ type Members struct {
 	published node.Member // only used by publishChanges
 	publish   chan struct{}
 	conflict  rate.Sometimes // rate limits warnings about duplicate names
+	tooOld    rate.Sometimes // likewise, about old releases
 
 	ctx     context.Context
 	cancel  context.CancelFunc
@@ -113,6 +116,7 @@ func NewMembers(cfg MembersConfig) (*Members, error) {
 		publish:  make(chan struct{}, 1),
 		ready:    make(chan struct{}),
 		conflict: rate.Sometimes{Interval: conflictLogInterval},
+		tooOld:   rate.Sometimes{Interval: conflictLogInterval},
 	}
 	m.ctx, m.cancel = context.WithCancel(context.Background())
 	var boot [8]byte
@@ -153,7 +157,8 @@ func (m *Members) Start() error {
 	if err != nil {
 		return fmt.Errorf("load cluster keys: %w", err)
 	}
-	alone := m.current.Load() // others may join from here on
+	time.Sleep(task.UntilTick(gossipInterval)) // so that memberlist's tickers fire together with the others
+	alone := m.current.Load()                  // others may join from here on
 	list, err := memberlist.Create(m.gossipConfig(keyring))
 	if err != nil {
 		return fmt.Errorf("join the cluster: %w", err)
@@ -188,7 +193,7 @@ func (m *Members) Address(p node.Process) netip.AddrPort {
 }
 
 // Ready reports whether this node has joined the cluster and has got the state of another node. It
-// is always true for a node without nodes to join.
+// is always true for a node without nodes to join, and after loneTimeout if none of them is running.
 func (m *Members) Ready() bool {
 	select {
 	case <-m.ready:

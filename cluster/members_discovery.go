@@ -23,6 +23,10 @@ const (
 	maxJoinsPerRound    = 3              // push/pulls in one round
 	maxSilentJoins      = 3              // concurrent attempts to join nodes that responded to no ping
 	joinWarningInterval = 30 * time.Second
+	// loneTimeout is how long a node looks for the others before it serves alone.
+	loneTimeout = 15 * time.Second
+	// listenTimeout limits finding out whether a seed accepts connections.
+	listenTimeout = time.Second
 
 	publishInterval = 5 * time.Second
 	updateTimeout   = 500 * time.Millisecond
@@ -37,9 +41,13 @@ func (m *Members) discover(list *memberlist.Memberlist) {
 	var silent errgroup.Group // joins of nodes that responded to no ping
 	silent.SetLimit(maxSilentJoins)
 	defer func() { _ = silent.Wait() }() // none fails
-	for {
+	for began := time.Now(); ; {
 		if err := m.discoverOnce(list, &silent); err != nil && m.ctx.Err() == nil {
-			warning.Do(func() { m.log.Warn("failed to join cluster: no node responded", "err", err) })
+			warning.Do(func() { m.log.Warn("failed to join cluster", "err", err) })
+		}
+		if !m.Ready() && time.Since(began) >= loneTimeout && !m.isAnySeedListening() {
+			m.log.Warn("no other node is running: serving alone until one responds")
+			m.setReady()
 		}
 		select {
 		case <-ticker.C:
@@ -68,6 +76,18 @@ func (m *Members) discoverOnce(list *memberlist.Memberlist, silent *errgroup.Gro
 		}
 	}
 	return err
+}
+
+// isAnySeedListening tells a cluster that refuses this node, for its key, name or release, from one that is gone.
+func (m *Members) isAnySeedListening() bool {
+	seeds, _ := m.configured() // a name without an address is no running node
+	return slices.ContainsFunc(seeds, func(seed netip.AddrPort) bool {
+		conn, err := m.transport.DialAddressTimeout(memberlist.Address{Addr: seed.String()}, listenTimeout)
+		if err == nil {
+			_ = conn.Close()
+		}
+		return err == nil
+	})
 }
 
 // configured resolves MembersConfig.Join, excluding this node.

@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/memberlist"
 	"github.com/stretchr/testify/require"
 
+	"hubbub/cluster/node"
 	"hubbub/test/helpers/simnet"
 	"hubbub/test/helpers/wait"
 )
@@ -48,4 +49,40 @@ func TestDistantNodesRejoinAfterALongPartition(t *testing.T) {
 		<-time.After(3 * discoveryInterval)
 		require.True(t, bothKnow(2), "the partition has not healed")
 	})
+}
+
+func TestNodeServesAloneOnlyIfNoSeedIsRunning(t *testing.T) {
+	inBubble(t, func(t *testing.T, cluster *testNet) {
+		first := cluster.add(t, "first", nil, nil)
+		stranger := cluster.addRefused(t, "stranger", first, bytes.Repeat([]byte{1}, 32))
+		namesake := cluster.addRefused(t, "first", first, testKey)
+		time.Sleep(4 * loneTimeout)
+		require.False(t, stranger.members.Ready(), "a node with another key")
+		require.False(t, namesake.members.Ready(), "a second node of one name")
+
+		first.kill()
+		time.Sleep(2 * loneTimeout)
+		require.True(t, stranger.members.Ready() && namesake.members.Ready(), "a survivor")
+	})
+}
+
+func TestProbesCarryTheTime(t *testing.T) {
+	inBubble(t, func(t *testing.T, cluster *testNet) {
+		ahead := make(chan time.Duration, 1000)
+		first := cluster.add(t, "first", nil, func(c *MembersConfig) {
+			c.OnClock = func(_ string, theirs time.Time, _ time.Duration) { ahead <- time.Until(theirs) }
+		})
+		cluster.add(t, "second", []*testNode{first}, nil)
+		require.Less(t, wait.Receive(t, "a reading", ahead).Abs(), time.Millisecond)
+	})
+}
+
+func TestNodeThatIsTwoReleasesOlderIsRefused(t *testing.T) {
+	m := newTestNet().add(t, "first", nil, nil).members
+	old := m.Self()
+	old.Capability = node.Oldest - 1
+	meta, err := encodeMeta(old)
+	require.NoError(t, err)
+	err = gossipEvents{m}.NotifyAlive(&memberlist.Node{Name: "old", Addr: old.Addr.Addr().AsSlice(), Meta: meta})
+	require.ErrorContains(t, err, "too old")
 }

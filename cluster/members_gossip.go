@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"encoding/binary"
 	"errors"
 	"log"
 	"log/slog"
@@ -78,6 +79,7 @@ func (m *Members) gossipConfig(keyring *memberlist.Keyring) *memberlist.Config {
 
 	c.Delegate = gossipDelegate{m}
 	c.Events, c.Alive, c.Conflict = gossipEvents{m}, gossipEvents{m}, gossipEvents{m}
+	c.Merge, c.Ping = gossipEvents{m}, gossipDelegate{m}
 	c.Logger = log.New(gossipLog{m.log}, "", 0)
 	return c
 }
@@ -127,6 +129,16 @@ func (d gossipDelegate) MergeRemoteState(b []byte, _ bool) {
 	}
 	if len(d.m.current.Load().nodes) > 1 { // the state may be this node's own, if it joined itself
 		d.m.setReady()
+	}
+}
+
+// AckPayload implements memberlist.PingDelegate. It is the time in Unix microseconds.
+func (gossipDelegate) AckPayload() []byte { return binary.AppendVarint(nil, time.Now().UnixMicro()) }
+
+// NotifyPingComplete implements memberlist.PingDelegate. Nodes before node.GroupCalls send no payload.
+func (d gossipDelegate) NotifyPingComplete(other *memberlist.Node, roundTrip time.Duration, payload []byte) {
+	if micros, size := binary.Varint(payload); size > 0 && d.m.cfg.OnClock != nil {
+		d.m.cfg.OnClock(other.Name, time.UnixMicro(micros), roundTrip)
 	}
 }
 

@@ -164,11 +164,33 @@ func (e gossipEvents) NotifyLeave(n *memberlist.Node) {
 	})
 }
 
-// NotifyAlive implements memberlist.AliveDelegate. It refuses nodes with invalid metadata, and more
-// than maxMembers nodes.
+// NotifyMerge implements memberlist.MergeDelegate. It keeps a starting node out of a cluster that has its name already.
+func (e gossipEvents) NotifyMerge(peers []*memberlist.Node) error {
+	self := e.m.Self()
+	for _, peer := range peers {
+		isRunning := peer.State == memberlist.StateAlive || peer.State == memberlist.StateSuspect
+		isNamesake := peer.Name == self.Name && peer.Address() != self.Addr.String()
+		if isRunning && isNamesake && !e.m.Ready() {
+			return fmt.Errorf("duplicate node name %q: the node at %s has it; set another --node",
+				self.Name, peer.Address())
+		}
+	}
+	return nil
+}
+
+// NotifyAlive implements memberlist.AliveDelegate. It refuses nodes with invalid metadata, those that are too old, and
+// more than maxMembers nodes.
 func (e gossipEvents) NotifyAlive(n *memberlist.Node) error {
-	if _, err := decodeNode(n); err != nil {
+	member, err := decodeNode(n)
+	if err != nil {
 		return err
+	}
+	if member.Capability < node.Oldest {
+		e.m.tooOld.Do(func() {
+			e.m.log.Error("refusing a node that is more than one release older: upgrade it",
+				"node", member.Name, "version", member.Version)
+		})
+		return fmt.Errorf("node %s is too old", member.Name)
 	}
 	if v := e.m.current.Load(); len(v.nodes) >= maxMembers {
 		if _, ok := v.nodes[n.Name]; !ok {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"hubbub/cluster/clocks"
 	"hubbub/cluster/link"
 	"hubbub/cluster/node"
 	"hubbub/cluster/pause"
@@ -42,6 +43,7 @@ type Nodes struct {
 	departed departureLog
 	missed   *backlog // nil on a standalone node
 
+	clocks       *clocks.Offsets // nil on a standalone node
 	pauses       pause.Watch
 	watching     sync.WaitGroup
 	stopWatching context.CancelFunc // nil before Start
@@ -62,7 +64,7 @@ func Standalone(self node.Process) *Nodes {
 }
 
 // New opens two sockets: one for gossip, and one for links at the next port. The node sends nothing
-// before Start. Each key has 32 bytes. cfg.OnChange is not used.
+// before Start. Each key has 32 bytes. cfg.OnChange and cfg.OnClock are not used.
 func New(cfg MembersConfig) (*Nodes, error) {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
@@ -71,8 +73,11 @@ func New(cfg MembersConfig) (*Nodes, error) {
 	cfg.OnChange = func(e MemberEvent) {
 		if e.Kind == MemberLeft {
 			n.departed.record(e.Node.Process)
+			n.clocks.Forget(e.Node.Name)
 		}
 	}
+	n.clocks = clocks.New(clocks.Config{Paused: n.pauses.Report, Log: cfg.Logger})
+	cfg.OnClock = n.clocks.Observe
 	if err := n.openSockets(cfg); err != nil {
 		return nil, err
 	}
@@ -129,7 +134,7 @@ func (n *Nodes) Start(rooms Rooms) (err error) {
 	cfg := link.Config{
 		Self: n.self, Socket: n.socket, Address: n.Members.Address, Keys: n.keys,
 		Handler:        incoming{Rooms: rooms, handlers: n.handlers, streams: n.streams},
-		ConnectionLost: n.departed.record, Logger: n.log, LastPause: n.LastPause,
+		ConnectionLost: n.linkLost, Logger: n.log, LastPause: n.LastPause,
 	}
 	if n.Members.cfg.LongTimeouts {
 		cfg.IdleTimeout = time.Minute
@@ -138,6 +143,19 @@ func (n *Nodes) Start(rooms Rooms) (err error) {
 		return fmt.Errorf("start cluster links: %w", err)
 	}
 	return n.Members.Start()
+}
+
+func (n *Nodes) linkLost(p node.Process) {
+	n.departed.record(p)
+	n.clocks.LinkLost()
+}
+
+// ClockSkew returns how far this node's clock is ahead of the cluster's time; see package clocks.
+func (n *Nodes) ClockSkew() time.Duration {
+	if n.IsStandalone() {
+		return 0
+	}
+	return n.clocks.Skew()
 }
 
 // Close leaves the cluster gracefully, until ctx ends, and stops.
@@ -169,7 +187,11 @@ func (n *Nodes) Collectors() []prometheus.Collector {
 	if n.IsStandalone() {
 		return nil
 	}
-	return []prometheus.Collector{n.Links, n.Directory}
+	skew := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "hubbub_cluster_clock_skew_seconds",
+		Help: "How far this node's clock is ahead of the median of all nodes. It is 0 within one second.",
+	}, func() float64 { return n.ClockSkew().Seconds() })
+	return []prometheus.Collector{n.Links, n.Directory, skew}
 }
 
 // AwaitReady blocks until the node has joined the cluster or ctx ends.
@@ -219,6 +241,9 @@ func (n *Nodes) Find(p node.Process) (node.Member, bool) {
 func (n *Nodes) HasDeparted(p node.Process, within time.Duration) bool {
 	return n.departed.within(p, within)
 }
+
+// IsLinked reports whether a process has sent this one anything within the link timeout.
+func (n *Nodes) IsLinked(p node.Process) bool { return !n.IsStandalone() && n.Links.IsConnected(p) }
 
 // LastPause returns the latest pause of this process. A standalone node has none, since its clients have no other.
 func (n *Nodes) LastPause() node.Pause { return n.pauses.Last() }

@@ -129,10 +129,9 @@ type BroadcastChange struct {
 	RemoveKey string         `json:",omitempty"` // its ID
 	Listeners *NodeListeners `json:",omitempty"`
 	// StoredLink also drops the keys from before the room became persistent.
-	StoredLink *bool `json:",omitempty"`
-	// AddStream must wait until all nodes know it: earlier releases ignore it, and their replicas would diverge.
-	AddStream *Stream `json:",omitempty"`
-	// These change the listen link, if there is one. True must wait like AddStream.
+	StoredLink *bool   `json:",omitempty"`
+	AddStream  *Stream `json:",omitempty"`
+	// These change the listen link, if there is one.
 	ShowSpeakers *bool `json:",omitempty"`
 	Paused       *bool `json:",omitempty"`
 	Suspended    *bool `json:",omitempty"`

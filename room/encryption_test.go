@@ -39,17 +39,11 @@ func TestEncryptionSurvivesSnapshot(t *testing.T) {
 	require.ErrorIs(t, err, room.ErrNeedsPlaintext)
 }
 
-func TestPartitionMergeKeepsKeysApart(t *testing.T) {
-	for _, c := range []struct {
-		ours, theirs string
-		adopted      bool
-	}{{"key", "key", true}, {"key", "other", false}, {"key", "", false}, {"", "key", false}} {
-		ours, _ := roomWithKey(t, c.ours, "ada")
-		theirs, _ := roomWithKey(t, c.theirs, "bea")
-		_, adopted, _ := ours.Adopt(time.Time{}, theirs.Export().Members[0])
-		require.Equal(t, c.adopted, adopted, "%+v", c)
-		_, adopted = ours.AdoptMessage(room.MessageSnapshot{Message: room.Message{ID: "m", Text: "plaintext"}})
-		require.Equal(t, c.ours == "", adopted, "%+v", c)
+func TestMergeBringsNoPlaintextIntoAnEncryptedRoom(t *testing.T) {
+	for _, key := range []string{"key", ""} {
+		ours, _ := roomWithKey(t, key, "ada")
+		_, adopted := ours.AdoptMessage(room.MessageSnapshot{Message: room.Message{ID: "m", Text: "plaintext"}})
+		require.Equal(t, key == "", adopted, "key %q", key)
 	}
 }
 

@@ -132,11 +132,6 @@ func (r *Room) checkRetired(keyID string) error {
 	return KeyChangedError{}
 }
 
-// canFollow reports whether the last key change gives the new key to a member who still has the replaced one.
-func (r *Room) canFollow(m MemberSnapshot) bool {
-	return slices.Index(r.retiredKeys(), m.KeyID) == 0 && slices.Contains(r.keyChange.Recipients, m.Participant.ID)
-}
-
 func (r *Room) retiredKeys() []string {
 	if r.keyChange == nil {
 		return nil

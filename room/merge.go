@@ -1,57 +1,6 @@
 package room
 
-import (
-	"slices"
-	"time"
-)
-
-// Adopt merges a participant from a replica that diverged during a network partition. It returns false if the
-// participant is rejected.
-//
-// A participant present in both replicas only takes the other's connection state. A user who is here as a different
-// participant stays that participant. Banned users are rejected, and so are those whose encryption key differs,
-// unless a key change gives them this room's. The participant limit does not apply, so that a partition evicts nobody.
-func (r *Room) Adopt(_ time.Time, m MemberSnapshot) (Participant, bool, []Event) {
-	if r.canFollow(m) {
-		m.KeyID, m.Participant.KeyPackage = r.keyChange.KeyID, ""
-	}
-	if known, here := r.byID[m.Participant.ID]; here {
-		next := known.Participant
-		next.State, next.KeyPackage, next.Agent = m.Participant.State, m.Participant.KeyPackage, m.Participant.Agent
-		known.deadline = m.Deadline
-		return next, true, r.update(known, next)
-	}
-	if other, here := r.byUser[m.Participant.User]; here {
-		return other.Participant, false, nil
-	}
-	if r.decided(m.Participant.User, "").State == StateBanned || r.CheckKey(m.KeyID) != nil {
-		return Participant{}, false, nil
-	}
-	adopted := &member{
-		Participant: m.Participant,
-		granted:     m.Granted,
-		origin:      m.Origin,
-		keyID:       m.KeyID,
-		deadline:    m.Deadline,
-	}
-	adopted.Stalled = false // until their node reports it again
-	if d := r.mutes.of(subject{user: adopted.User}); d.State != "" {
-		adopted.ServerMuted = d.State == StateServerMuted
-		adopted.Participant = adopted.enforced()
-	}
-	if _, taken := r.csrcs[adopted.CSRC]; taken || adopted.CSRC == 0 {
-		adopted.CSRC = r.newCSRC()
-	}
-	if adopted.Role == Host && r.wasAutoPromoted(adopted) && r.hasHost() {
-		// Each side promoted its own host. Ours stays.
-		adopted.Role = Speaker
-	}
-	r.add(adopted)
-	return adopted.Participant, true, append([]Event{r.record(Joined, adopted.Participant, "")}, r.ensureHost(nil)...)
-}
-
-// wasAutoPromoted reports whether a host may have been promoted automatically.
-func (r *Room) wasAutoPromoted(m *member) bool { return r.cfg.Guests && m.granted == "" }
+import "slices"
 
 // AdoptMessage appends a message from a diverged replica under the next local sequence number. It returns false for a
 // duplicate, by ID or by nonce, and for plaintext in an encrypted room.
@@ -67,9 +16,6 @@ func (r *Room) AdoptMessage(m MessageSnapshot) (Message, bool) {
 	r.chat.add(adopted, m.Nonce)
 	return adopted, true
 }
-
-// CountMerge changes Info.Merges.
-func (r *Room) CountMerge() { r.merges++ }
 
 // MergeDecisions returns the decisions of two diverged replicas: the newer one about each subject, or a ban.
 func MergeDecisions(own, other []Decision) []Decision {

@@ -2,11 +2,14 @@ package room
 
 import "time"
 
+// Limits are Config.Limit and Config.Quality.
+type Limits struct{ Participants, Quality int }
+
 // Configure updates Config.Limit and Config.Guests. A lower limit removes nobody, and hosts stay hosts.
-func (r *Room) Configure(_ time.Time, limit int, guests bool) []Event {
+func (r *Room) Configure(limits Limits, guests bool) []Event {
 	var events []Event
-	if limit != r.cfg.Limit {
-		r.cfg.Limit = limit
+	if limits != (Limits{r.cfg.Limit, r.cfg.Quality}) {
+		r.cfg.Limit, r.cfg.Quality = limits.Participants, limits.Quality
 		r.version++
 		events = []Event{{Kind: Changed, Version: r.version, Room: r.Info()}}
 	}

@@ -19,9 +19,9 @@ func TestNoAutoPromotionWhenHostsAreAssigned(t *testing.T) {
 	s.wantEvents("left ben left")
 
 	// The room is no longer persistent.
-	s.events = s.room.Configure(s.now, 5, true)
+	s.events = s.room.Configure(room.Limits{Participants: 5}, true)
 	s.wantEvents("updated ana host")
-	s.events = s.room.Configure(s.now, 1, false)
+	s.events = s.room.Configure(room.Limits{Participants: 1}, false)
 	require.Len(t, s.events, 1)
 	require.Equal(t, 1, s.events[0].Room.Limit)
 	s.join("cleo")

@@ -116,7 +116,12 @@ func (s *Server) Collect(ch chan<- prometheus.Metric) { s.metrics.Collect(ch) }
 func (s *Server) Reload(to Changes) { s.reloaded.emit(to) }
 
 // Drain moves clients and rooms to other nodes; see [signaling.Server.Drain]. Call Shutdown afterwards.
-func (s *Server) Drain(ctx context.Context) { s.endpoint.Drain(ctx) }
+func (s *Server) Drain(ctx context.Context) {
+	s.endpoint.Drain(ctx)
+	if !s.cfg.Nodes.IsStandalone() {
+		s.holdUntilSaved(ctx)
+	}
+}
 
 // Draining reports whether new sessions are refused.
 func (s *Server) Draining() bool { return s.endpoint.Draining() }

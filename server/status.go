@@ -38,6 +38,7 @@ func addServerStatus(
 		Log:      b.log,
 
 		DatabaseID: accounts.databaseID,
+		ClockSkew:  b.cfg.Nodes.ClockSkew,
 	}
 	if hooks.Hooks != nil {
 		cfg.Webhooks = hooks.View

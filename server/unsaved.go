@@ -20,6 +20,19 @@ func (b *base) addWriteBuffer(name string, waiting func() int) { b.queues.Track(
 func (b *base) awaitSaved(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, saveTimeout)
 	defer cancel()
+	b.awaitEmptyBuffers(ctx)
+}
+
+// holdUntilSaved waits for the database until ctx ends, and says so if that takes long.
+func (b *base) holdUntilSaved(ctx context.Context) {
+	b.awaitSaved(ctx)
+	if waiting := b.Unsaved(); waiting != nil && ctx.Err() == nil {
+		b.log.Warn("waiting for the database until the drain times out", "unsaved", waiting)
+		b.awaitEmptyBuffers(ctx)
+	}
+}
+
+func (b *base) awaitEmptyBuffers(ctx context.Context) {
 	for b.Unsaved() != nil {
 		if task.Sleep(ctx, savePoll) != nil {
 			return

@@ -69,6 +69,7 @@ func newCalls(b *base, users userArea, hooks webhooks, sessions *signaling.Sessi
 		Hub:        b.hub,
 		Store:      b.cfg.Calls,
 		Grace:      b.cfg.Grace,
+		ClockSkew:  b.cfg.Nodes.ClockSkew,
 		Privacy:    users.privacy,
 		Access:     users.access,
 		Clear:      sessions.Clear,

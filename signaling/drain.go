@@ -2,13 +2,21 @@ package signaling
 
 import (
 	"context"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"hubbub/api/online"
 	"hubbub/api/wire"
+	"hubbub/internal/task"
 )
 
-const drainInterval = 50 * time.Millisecond
+const (
+	drainInterval    = 50 * time.Millisecond
+	maxHandOverPause = 500 * time.Millisecond
+)
 
 // The client should open a new connection and then close this one.
 const noticeReconnect wire.Notice[reconnectNotice] = "reconnect"
@@ -48,20 +56,26 @@ func (s *Server) Drain(ctx context.Context) {
 
 // migrate moves clients and rooms until none are left, no other node can take them, or ctx ends.
 func (s *Server) migrate(ctx context.Context) {
+	var handingOver sync.WaitGroup
+	defer handingOver.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	var allAsked atomic.Bool
+	handingOver.Go(func() { s.handOverRooms(ctx, &allAsked) })
+
 	deadline, _ := ctx.Deadline()
 	tick := time.NewTicker(drainInterval)
 	defer tick.Stop()
-	notified := make(map[*online.Client]struct{})
+	queue := drainQueue[departure]{began: time.Now(), lastCall: time.Now().Add(time.Until(deadline) / 2)}
+	queued := make(map[*online.Client]bool)
 	for {
-		for _, leaving := range s.sessions.hub.All() {
-			// Rescan every time, since a session may have just started.
-			s := sessionOf(leaving.Seat)
-			if _, already := notified[leaving]; !already && s.Connected() {
-				notified[leaving] = struct{}{}
-				s.askToReconnect("draining", time.Until(deadline))
-			}
+		for _, d := range s.departures(queued) { // every time, since a session may have just started
+			queue.add(d)
 		}
-		s.cfg.Rooms.HandOver(ctx)
+		for _, d := range queue.next(time.Now()) {
+			d.askToReconnect("draining", time.Until(deadline))
+		}
+		allAsked.Store(len(queue.waiting) == 0)
 		if s.clients() == 0 && !s.cfg.Rooms.NeedNode() || !s.HasDrainTarget() {
 			return
 		}
@@ -70,6 +84,38 @@ func (s *Server) migrate(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		}
+	}
+}
+
+// departure is a session that a draining node asks to reconnect.
+type departure struct {
+	*session
+
+	room string // that it was in; may be empty
+}
+
+func (d departure) hasMoved() bool { return !d.Connected() || d.seat.Room() != d.room }
+
+// departures returns the connected sessions that are not in queued, and adds them to it. Those of a room are adjacent,
+// so that its audio is split between nodes only briefly.
+func (s *Server) departures(queued map[*online.Client]bool) (found []departure) {
+	for _, client := range s.sessions.hub.All() {
+		if leaving := sessionOf(client.Seat); !queued[client] && leaving.Connected() {
+			queued[client] = true
+			found = append(found, departure{leaving, leaving.seat.Room()})
+		}
+	}
+	slices.SortFunc(found, func(a, b departure) int { return strings.Compare(b.room, a.room) })
+	return found
+}
+
+// handOverRooms keeps offering this node's rooms to the others until ctx ends. Looking at thousands of rooms takes
+// time, which the pauses limit to a part of a core.
+func (s *Server) handOverRooms(ctx context.Context, allAsked *atomic.Bool) {
+	for ctx.Err() == nil {
+		began := time.Now()
+		s.cfg.Rooms.HandOver(ctx, !allAsked.Load())
+		_ = task.Sleep(ctx, min(max(drainInterval, 4*time.Since(began)), maxHandOverPause)) // the loop checks ctx
 	}
 }
 

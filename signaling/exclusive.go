@@ -32,7 +32,7 @@ type voiceMoved struct {
 // concurrent, repeated or late.
 type claim struct {
 	User  string `json:"user"`
-	Stamp int64  `json:"stamp"` // about the time, in Unix microseconds
+	Stamp int64  `json:"stamp"` // about the cluster's time, in Unix microseconds
 	Room  string `json:"room"`
 }
 
@@ -174,11 +174,14 @@ func (v *exclusiveVoice) displace() {
 	}
 }
 
+// clusterTime converts a time of this node's clock, so that a wrong clock neither wins nor loses claims.
+func (ss *Sessions) clusterTime(local time.Time) time.Time { return local.Add(-ss.nodes.ClockSkew()) }
+
 // newClaim returns a claim that beats all that this node knows of a user.
 func (ss *Sessions) newClaim(user, room string) claim {
 	for {
 		last := ss.lastClaim.Load()
-		if stamp := max(time.Now().UnixMicro(), last+1); ss.lastClaim.CompareAndSwap(last, stamp) {
+		if stamp := max(ss.clusterTime(time.Now()).UnixMicro(), last+1); ss.lastClaim.CompareAndSwap(last, stamp) {
 			return claim{User: user, Stamp: max(stamp, ss.applyClaim(claim{User: user}).Stamp+1), Room: room}
 		}
 	}

@@ -107,6 +107,10 @@ type Cluster interface {
 	rpc.Peers
 	// HasDeparted reports whether a process left or lost its last link within the given time.
 	HasDeparted(p node.Process, within time.Duration) bool
+	// ClockSkew returns how far this node's clock is ahead of the cluster's time. It does not block.
+	ClockSkew() time.Duration
+	// IsLinked reports whether a process has sent this one anything within the link timeout.
+	IsLinked(p node.Process) bool
 	// LastPause returns the latest pause of this process. It does not block.
 	LastPause() node.Pause
 	// SetDraining announces that this node is shutting down.

@@ -64,6 +64,13 @@ func connect(ctx context.Context, c *request, in connectParams) (any, error) {
 	if c.server.Draining() {
 		return nil, wire.Unavailable("the node is shutting down: connect to another one")
 	}
+	if in.Resume != "" && !c.server.cfg.Nodes.IsStandalone() {
+		done, err := c.server.sessions.awaitResumeTurn(ctx)
+		if err != nil {
+			return nil, err
+		}
+		defer done()
+	}
 	found, err := c.server.sessions.identify(ctx, credentials{
 		token:   in.Token,
 		cookie:  c.browser.cookie,

@@ -82,7 +82,7 @@ func (ss *Sessions) catchUp() {
 	if last := ss.nodes.LastPause(); last != *w.done.Load() {
 		ctx, cancel := context.WithTimeout(ss.ctx, claimTimeout)
 		defer cancel()
-		since := last.Began.Add(-claimSkew).UnixMicro()
+		since := ss.clusterTime(last.Began).Add(-claimSkew).UnixMicro()
 		for _, c := range slices.Concat(rpc.CallAll[[]claim](ctx, ss.nodes, kindRecentClaims, since)...) {
 			ss.applyClaim(c)
 		}

@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"hubbub/api/identity"
 	"hubbub/api/wire"
 	"hubbub/cluster/node"
 	"hubbub/cluster/rpc"
+	"hubbub/internal/task"
 	"hubbub/room/live"
 )
 
@@ -27,6 +29,13 @@ const (
 	sessionTimeout = 1500 * time.Millisecond
 	// homeTimeout is the part of it for the session's own node, which has often just failed.
 	homeTimeout = 400 * time.Millisecond
+	// detectionTime is how long gossip may take to find a node dead.
+	detectionTime = 5 * time.Second
+
+	// maxResumes and resumeTime configure Sessions.resumes.
+	maxResumes    = 32
+	resumeTime    = 250 * time.Millisecond
+	maxResumeWait = 5 * time.Second
 )
 
 // identified is who a client is, and what has become of its earlier session.
@@ -69,6 +78,8 @@ func (ss *Sessions) identify(ctx context.Context, by credentials) (identified, e
 	}
 	removal, _ := errors.AsType[endedError](lost)
 	switch {
+	case errors.Is(lost, errNodeBusy):
+		return identified{}, wire.Unavailable("%v: try again", lost)
 	case valid:
 		return identified{who: ss.auth.restoreGuest(ctx, byToken, by.guest), removal: string(removal)}, nil
 	case withToken:
@@ -94,6 +105,9 @@ var (
 	errInvalidResume = errors.New("invalid or expired resume token")
 	// errNodeTimeout means that the session's node is alive but did not respond in time.
 	errNodeTimeout = errors.New("the node of the session is not responding")
+	// errNodeBusy is errNodeTimeout for a node that is only slow. It will respond, so a new session would needlessly
+	// cost the user their role and mute.
+	errNodeBusy = fmt.Errorf("%w in time", errNodeTimeout)
 )
 
 // endedError means that a session has ended permanently. Its value is the removal of [Sessions.endOf].
@@ -151,7 +165,7 @@ func (ss *Sessions) resumeElsewhere(ctx context.Context, r *identity.Resume) (li
 	ctx, cancel := context.WithTimeout(ctx, sessionTimeout)
 	defer cancel()
 	q := sessionRequest{Sessions: append([]string{r.ID}, r.Continues...), User: r.User.ID}
-	if _, alive := ss.nodes.Find(r.Node); alive {
+	if _, alive := ss.nodes.Find(r.Node); alive && !ss.hasJustFailed(r.Node) {
 		ctx, cancel := context.WithTimeout(ctx, homeTimeout)
 		a, err := rpc.Call[sessionResponse](ctx, ss.nodes, r.Node, kindSession, q)
 		cancel()
@@ -168,10 +182,10 @@ func (ss *Sessions) resumeElsewhere(ctx context.Context, r *identity.Resume) (li
 	// A draining node is busy with all its clients, which are migrating rather than cut off.
 	home, alive := ss.nodes.Find(r.Node)
 	origin := live.Origin{Sessions: q.Sessions, Lost: !alive || !home.Draining}
-	if ss.rooms.HasAny(q.Sessions) {
+	if ss.rooms.IsSeated(q.User, q.Sessions) {
 		return origin, nil
 	}
-	for _, a := range rpc.CallAll[sessionResponse](ctx, ss.nodes, kindSession, q) {
+	for a := range rpc.Responses[sessionResponse](ctx, ss.nodes, kindSession, q) {
 		if a.Seated {
 			return origin, nil
 		}
@@ -183,10 +197,27 @@ func (ss *Sessions) resumeElsewhere(ctx context.Context, r *identity.Resume) (li
 		return origin, endedError(removal)
 	case ss.nodes.HasDeparted(r.Node, ss.grace):
 		return origin, nil
+	case alive && ss.nodes.IsLinked(r.Node):
+		return origin, errNodeBusy
 	case alive:
 		return origin, errNodeTimeout
 	}
 	return origin, errInvalidResume
+}
+
+// hasJustFailed reports whether a node is silent, although gossip may not say so yet.
+func (ss *Sessions) hasJustFailed(p node.Process) bool {
+	return ss.nodes.HasDeparted(p, detectionTime) && !ss.nodes.IsLinked(p)
+}
+
+// awaitResumeTurn makes the clients of a stopped node resume one after the other. It asks them to retry if that takes long.
+func (ss *Sessions) awaitResumeTurn(ctx context.Context) (done func(), err error) {
+	ctx, cancel := context.WithTimeout(ctx, maxResumeWait)
+	defer cancel()
+	if done, err = ss.resumes.Take(ctx, task.Normal); err != nil {
+		return nil, wire.Unavailable("the node is busy with other clients that resume: try again")
+	}
+	return done, nil
 }
 
 func (ss *Sessions) adoptCurrent(r *identity.Resume, token string) error {
@@ -203,7 +234,7 @@ func (ss *Sessions) adoptCurrent(r *identity.Resume, token string) error {
 
 // handleSession reports a session's state to another node, and ends it if that node has taken over its participant.
 func (ss *Sessions) handleSession(_ context.Context, _ node.Process, q sessionRequest) (sessionResponse, error) {
-	a := sessionResponse{Node: ss.nodes.Self(), Seated: ss.rooms.HasAny(q.Sessions)}
+	a := sessionResponse{Node: ss.nodes.Self(), Seated: ss.rooms.IsSeated(q.User, q.Sessions)}
 	if len(q.Sessions) > 0 && !q.Void {
 		a.Removal, a.Ended = ss.endOf(q.User, q.Sessions[0])
 	}

@@ -45,6 +45,8 @@ type Sessions struct {
 	// journal is the access log.
 	journal *accesslog.Logger
 
+	resumes *task.Turns // in a cluster
+
 	intake MediaIntake
 	pauses claimCatchUp
 
@@ -60,6 +62,7 @@ func newSessions(ctx context.Context, cfg Config, auth *Auth) *Sessions {
 		hub:        cfg.Hub,
 		registry:   newRegistry(cfg.Hub),
 		pastClaims: newPastClaims(maxPastClaims),
+		resumes:    task.NewTurns(maxResumes, resumeTime),
 		tokens:     cfg.Tokens,
 		presence:   cfg.Presence,
 		nodes:      cfg.Nodes,

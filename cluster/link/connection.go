@@ -10,6 +10,7 @@ import (
 	"github.com/quic-go/quic-go"
 
 	"hubbub/cluster/node"
+	"hubbub/internal/task"
 )
 
 const (
@@ -136,6 +137,7 @@ func (c *connection) acceptStreams() {
 		c.active.Add(1)
 		started := c.spawn(func() {
 			defer c.active.Add(-1)
+			task.GrowStack() // decoding JSON needs a deep stack
 			c.serve(q)
 		})
 		if !started {

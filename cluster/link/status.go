@@ -46,6 +46,14 @@ func (m *Mesh) Status() []Status {
 	return status
 }
 
+// IsConnected reports whether there is a connection to a peer. It does not dial.
+func (m *Mesh) IsConnected(peer node.Process) bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	r := m.remotes[peer]
+	return r != nil && len(r.connections) > 0
+}
+
 func (c *connection) status() Status {
 	stats := c.quic.ConnectionStats()
 	c.mu.Lock()

@@ -27,10 +27,10 @@ type Capability int
 
 // The history of capabilities. Nodes up to v0.1.0 announce none, which reads as 0.
 const (
-	// Merging nodes hold standby replicas, and merge partitioned rooms by their stamps. They also know paused and
-	// suspended listen links, and idle caption demands (v0.2.0).
-	Merging Capability = iota + 1
-	// GroupCalls nodes know rings, keep the room of a call that has grown, and accept key rotations in it (v0.3.0).
+	// Oldest is the capability of the previous release (v0.2.0). Older nodes are refused.
+	Oldest Capability = iota + 1
+	// GroupCalls nodes know rings, keep the room of a call that has grown, and accept key rotations in it. They also
+	// compare clocks, and apply a new quality limit to open rooms (v0.3.0).
 	GroupCalls
 
 	// Current is the capability of this release.

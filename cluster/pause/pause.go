@@ -40,6 +40,12 @@ func (w *Watch) Last() node.Pause {
 	return node.Pause{}
 }
 
+// Report records a pause that has just ended, and that this machine's clock did not show.
+func (w *Watch) Report(length time.Duration) {
+	now := time.Now().Round(0)
+	w.last.Store(&node.Pause{Began: now.Add(-length), Ended: now})
+}
+
 func (w *Watch) isOverdue(now time.Time) bool {
 	ranAt := w.ranAt.Load()
 	return ranAt != 0 && now.UnixMicro()-ranAt > node.ShortestPause.Microseconds()

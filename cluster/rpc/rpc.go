@@ -6,10 +6,12 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"iter"
 	"slices"
 	"sync"
 
 	"hubbub/cluster/node"
+	"hubbub/internal/task"
 )
 
 // Peers is this node's view of the cluster. A standalone server is a cluster of one. It is safe for concurrent use,
@@ -73,6 +75,7 @@ func Call[A any](ctx context.Context, p Peers, to node.Process, kind string, req
 
 // call is the part of Call that need not be compiled for each type.
 func call(ctx context.Context, p Peers, to node.Process, kind string, req, answer any) error {
+	task.GrowStack() // most calls have a new goroutine
 	body, err := json.Marshal(req)
 	if err == nil {
 		body, err = p.Request(ctx, to, kind, body)
@@ -94,6 +97,32 @@ func CallAll[A any](ctx context.Context, p Peers, kind string, req any) []A {
 		processes[i] = other.Process
 	}
 	return callEach[A](ctx, p, processes, kind, req)
+}
+
+// Responses is like CallAll, but yields each response as it arrives. Leaving the loop cancels the other calls.
+func Responses[A any](ctx context.Context, p Peers, kind string, req any) iter.Seq[A] {
+	return func(yield func(A) bool) {
+		var calls sync.WaitGroup
+		defer calls.Wait()
+		ctx, cancel := context.WithCancel(ctx)
+		defer cancel()
+		others := p.Others()
+		results := make(chan *A, len(others)) // nil for a failure
+		for _, other := range others {
+			calls.Go(func() {
+				answer := new(A)
+				if call(ctx, p, other.Process, kind, req, answer) != nil {
+					answer = nil
+				}
+				results <- answer
+			})
+		}
+		for range others {
+			if answer := <-results; answer != nil && !yield(*answer) {
+				return
+			}
+		}
+	}
 }
 
 // CallLikely first calls the likely nodes concurrently. If enough rejects their responses, it returns those of CallAll

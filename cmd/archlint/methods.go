@@ -15,9 +15,9 @@ const maxMethods = 80
 // methodAllowances are the types that were larger before there was a limit. Lower these numbers; never raise them.
 func methodAllowances() map[string]int {
 	return map[string]int{
-		"hubbub/room.Room":                       98,
+		"hubbub/room.Room":                       94,
 		"hubbub/room/live.Rooms":                 96,
-		"hubbub/room/live.liveRoom":              124,
+		"hubbub/room/live.liveRoom":              101,
 		"hubbub/service/media/broadcast.Service": 83,
 	}
 }

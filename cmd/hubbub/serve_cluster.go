@@ -94,8 +94,8 @@ func (n *clusterDeps) openStores(cfg *settings.Server) (err error) {
 	if err != nil { // the Redis outage is already logged; the next start retries
 		n.log.Debug("private message migration skipped", "err", err)
 	}
-	n.calls = redisstore.NewCalls(n.redis, call.DefaultLimits(cfg.Grace), nil)
-	n.rings = redisstore.NewRings(n.redis, call.RingLimits(cfg.Grace))
+	n.calls = redisstore.NewCalls(n.redis, call.DefaultLimits(cfg.Grace), nil, n.nodes.ClockSkew)
+	n.rings = redisstore.NewRings(n.redis, call.RingLimits(cfg.Grace), n.nodes.ClockSkew)
 	return nil
 }
 

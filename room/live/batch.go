@@ -143,6 +143,6 @@ func (r *liveRoom) addMember(m *member) {
 
 func (r *liveRoom) deleteMember(m *member) {
 	delete(r.members, m.id)
-	r.setViewer(m, false)
+	r.features.deviceLeft(m)
 	delete(r.unbatched, m.id)
 }

@@ -16,10 +16,6 @@ import (
 	"hubbub/sfu"
 )
 
-// orphanGrace is how long the listeners of a node that has stopped following the room still count. It outlasts
-// relayOverlap, during which that node still gets media.
-const orphanGrace = 2 * relayOverlap
-
 // Audience is this node's outside listeners of one room. They get the room's media only while the room's state counts
 // them, so participants are notified before they are heard.
 //
@@ -38,10 +34,9 @@ type Audience struct {
 
 // broadcasting is a room's broadcast state on this node. Guarded by the room lock.
 type broadcasting struct {
-	audience *Audience
-	pending  *request // announces the number of listeners
-	refused  bool     // the owner has rejected the last announcement
-	orphans  *time.Timer
+	room      *liveRoom
+	audience  *Audience
+	listeners announcement
 }
 
 // OpenAudience announces listeners to an occupied room on any node. There can be one Audience per room on a node, which
@@ -65,10 +60,10 @@ func (rs *Rooms) OpenAudience(name string, listeners int, opener quota.Key) (*Au
 		switch {
 		case r.ended:
 			err = ErrEmptyRoom
-		case r.broadcasting.audience != nil:
+		case r.features.broadcast.audience != nil:
 			err = ConflictError("the room already has an audience on this node")
 		default:
-			r.broadcasting.audience, r.broadcasting.refused = a, false
+			r.features.broadcast.audience, r.features.broadcast.listeners.refused = a, false
 		}
 	})
 	if err != nil {
@@ -95,7 +90,7 @@ func (a *Audience) end(why error) {
 	if a.err != nil {
 		return
 	}
-	a.err, a.room.broadcasting.audience = why, nil
+	a.err, a.room.features.broadcast.audience = why, nil
 	a.setAnnounced(false)
 }
 
@@ -111,45 +106,69 @@ func (a *Audience) setAnnounced(announced bool) {
 
 func nodeID(p node.Process) string { return p.Name + "/" + p.Boot }
 
-// syncBroadcast makes the room's state count this node's listeners, and lets media reach them only while it does. It
-// runs after every change, with the room locked.
-func (r *liveRoom) syncBroadcast() {
+// sync makes the room's state count this node's listeners, and lets media reach them only while it does.
+func (b *broadcasting) sync() {
+	r := b.room
 	if r.replica == nil || r.ended {
 		return
 	}
-	r.blockStreams()
-	r.router.SetPublic(r.replica.Room().Broadcast().Status().Public)
-	b := &r.broadcasting
-	if b.audience == nil && b.pending == nil && len(r.replica.Room().Broadcast().Listeners) == 0 {
+	b.blockStreams()
+	state := r.replica.Room().Broadcast()
+	r.router.SetPublic(state.Status().Public)
+	if b.audience == nil && b.listeners.pending == nil && len(state.Listeners) == 0 {
 		return
 	}
-	if a := b.audience; a != nil {
-		switch model := r.replica.Room(); {
-		case model.Encrypted():
-			a.end(fmt.Errorf("listening is %w", room.ErrNeedsPlaintext))
-		case model.Len() == 0:
-			a.end(ErrEmptyRoom)
-		}
+	b.endUnlessAudible()
+	b.announce()
+	b.listeners.watchOrphans(r, nodesWithListeners, func(id string) *request {
+		return broadcastRequest(room.BroadcastChange{Listeners: &room.NodeListeners{Node: id}})
+	})
+}
+
+func (b *broadcasting) endUnlessAudible() {
+	switch model := b.room.replica.Room(); {
+	case b.audience == nil:
+	case model.Encrypted():
+		b.audience.end(fmt.Errorf("listening is %w", room.ErrNeedsPlaintext))
+	case model.Len() == 0:
+		b.audience.end(ErrEmptyRoom)
 	}
-	r.settleAnnouncement()
+}
+
+func (b *broadcasting) announce() {
+	r := b.room
+	b.settle()
 	self := room.NodeListeners{Node: nodeID(r.rooms.self)}
 	if b.audience != nil {
 		self.Count = b.audience.count
 	}
 	announced := func() int { return r.replica.Room().Broadcast().ListenersOn(self.Node) }
-	if b.pending == nil && r.hasOwner() && !b.refused && announced() != self.Count {
-		b.pending = broadcastRequest(room.BroadcastChange{Listeners: &self})
-		r.post(b.pending)
-		r.settleAnnouncement()
+	if announced() != self.Count {
+		b.listeners.send(r, broadcastRequest(room.BroadcastChange{Listeners: &self}))
+		b.settle()
 	}
 	if b.audience != nil {
 		b.audience.setAnnounced(announced() > 0)
 	}
-	r.watchOrphans()
+}
+
+// settle ends the audience if the owner has refused its listeners.
+func (b *broadcasting) settle() {
+	if err := b.listeners.settle(b.room); err != nil && b.audience != nil {
+		b.audience.end(fmt.Errorf("announce listeners: %w", err))
+	}
+}
+
+func nodesWithListeners(model *room.Room) (nodes []string) {
+	for _, l := range model.Broadcast().Listeners {
+		nodes = append(nodes, l.Node)
+	}
+	return nodes
 }
 
 // blockStreams extends each member's block of a user to the streams whose keys that user has created.
-func (r *liveRoom) blockStreams() {
+func (b *broadcasting) blockStreams() {
+	r := b.room
 	for _, s := range r.replica.Room().Broadcast().Streams {
 		p, here := r.replica.Room().Participant(s.Participant)
 		if !here || s.Issuer == "" {
@@ -168,55 +187,9 @@ func broadcastRequest(c room.BroadcastChange) *request {
 	return &request{command: replica.Command{Kind: replica.Broadcast, Broadcast: &c}}
 }
 
-// settleAnnouncement takes the outcome of the pending announcement, if it has one.
-func (r *liveRoom) settleAnnouncement() {
-	b := &r.broadcasting
-	if b.pending == nil || r.requests.has(b.pending.command.Request) {
-		return
-	}
-	var err error
-	select {
-	case err = <-b.pending.result:
-	default:
-	}
-	b.pending = nil
-	if err == nil {
-		return
-	}
-	b.refused = true
-	if b.audience != nil {
-		b.audience.end(fmt.Errorf("announce listeners: %w", err))
-	}
-}
-
-// watchOrphans makes the owner forget the listeners of nodes that no longer follow it.
-func (r *liveRoom) watchOrphans() {
-	if r.broadcasting.orphans != nil || len(r.orphans()) == 0 {
-		return
-	}
-	r.broadcasting.orphans = r.after(orphanGrace, func() {
-		r.broadcasting.orphans = nil
-		for _, id := range r.orphans() {
-			r.post(broadcastRequest(room.BroadcastChange{Listeners: &room.NodeListeners{Node: id}}))
-		}
-	})
-}
-
-func (r *liveRoom) orphans() (nodes []string) {
-	latest := r.core().Latest()
-	if latest == nil || r.ended {
-		return nil
-	}
-	for _, l := range latest.Room().Broadcast().Listeners {
-		if !r.isPeer(l.Node) {
-			nodes = append(nodes, l.Node)
-		}
-	}
-	return nodes
-}
-
-// configureBroadcast applies the policy's listen link. This node owns the room, which must be locked.
-func (r *liveRoom) configureBroadcast(now room.Broadcast, policy Policy) {
+// configure applies the policy's listen link. This node owns the room, which must be locked.
+func (b *broadcasting) configure(now room.Broadcast, policy Policy) {
+	r := b.room
 	if now.StoredLink != policy.ListenLink || policy.Persistent && len(now.Keys) > 0 {
 		r.post(broadcastRequest(room.BroadcastChange{StoredLink: &policy.ListenLink}))
 	}
@@ -224,7 +197,7 @@ func (r *liveRoom) configureBroadcast(now room.Broadcast, policy Policy) {
 		r.post(broadcastRequest(room.BroadcastChange{ShowSpeakers: &policy.ShowSpeakers}))
 	}
 	if link, found := room.LinkAmong(now.Keys); found {
-		suspended := link.Secret == policy.SuspendedLink && node.AllHave(r.rooms.nodes.Others(), node.Merging)
+		suspended := link.Secret == policy.SuspendedLink
 		if suspended != link.Suspended {
 			r.post(broadcastRequest(room.BroadcastChange{Suspended: &suspended}))
 		}
@@ -272,7 +245,7 @@ func (s *Seat) ChangeBroadcast(ctx context.Context, c room.BroadcastChange) erro
 	return err
 }
 
-// AnnounceStream marks the session's participant as a [room.Stream]. Call it only if all nodes know that type.
+// AnnounceStream marks the session's participant as a [room.Stream].
 func (s *Seat) AnnounceStream(ctx context.Context, issuer string) error {
 	own, err := s.Participant()
 	if err != nil {

@@ -16,8 +16,8 @@ type permit struct {
 }
 
 // mayTranscribe reports whether a local viewer may cause the room to be transcribed.
-func (c *captioning) mayTranscribe() bool {
-	for _, p := range c.permits {
+func (cs *captioning) mayTranscribe() bool {
+	for _, p := range cs.permits {
 		if p.granted {
 			return true
 		}
@@ -26,28 +26,28 @@ func (c *captioning) mayTranscribe() bool {
 }
 
 // watchPermits checks the viewers' permits at an interval, for as long as there are any. The room must be locked.
-func (r *liveRoom) watchPermits() {
-	c := &r.captioning
-	if c.checking || len(c.permits) == 0 {
+func (cs *captioning) watchPermits() {
+	r := cs.room
+	if cs.checking || len(cs.permits) == 0 {
 		return
 	}
-	c.checking = true
+	cs.checking = true
 	r.after(permitInterval, func() {
-		seats := make(map[*permit]*Seat, len(c.permits))
-		for id, p := range c.permits {
-			seats[p] = c.viewers[id].seat
+		seats := make(map[*permit]*Seat, len(cs.permits))
+		for id, p := range cs.permits {
+			seats[p] = cs.viewers[id].seat
 		}
-		r.afterUnlock(func() { r.checkPermits(seats) })
+		r.afterUnlock(func() { cs.checkPermits(seats) })
 	})
 }
 
-func (r *liveRoom) checkPermits(seats map[*permit]*Seat) {
+func (cs *captioning) checkPermits(seats map[*permit]*Seat) {
 	granted := make(map[*permit]bool, len(seats))
-	defer r.do(func() {
+	defer cs.room.do(func() {
 		for p := range seats {
 			p.granted = granted[p]
 		}
-		r.captioning.checking = false
+		cs.checking = false
 	})
 	for p, seat := range seats {
 		granted[p] = p.check(seat)

@@ -52,12 +52,11 @@ const readerGrace = time.Minute
 
 // captioning is a room's caption state on this node. Guarded by the room lock.
 type captioning struct {
+	room          *liveRoom
 	viewers       map[string]*member // by participant ID
 	permits       map[string]*permit // of the viewers who have one
 	checking      bool               // a check of the permits is scheduled or running
-	pending       *request           // announces this node's demand
-	refused       bool               // the owner has rejected the last demand
-	orphans       *time.Timer
+	demand        announcement
 	transcription *transcription
 	utterances    map[string]*utterance // the recent ones, by ID
 	readOutside   bool                  // an outside reader caused transcription at the last sync
@@ -81,17 +80,19 @@ func (s *Seat) WatchCaptions(watch bool, check Permit) (announced func(context.C
 		if _, err = r.check(m, s); err != nil {
 			return
 		}
-		if r.setViewer(m, watch); p != nil {
-			r.captioning.permits[m.id] = p
+		r.features.captions.setViewer(m, watch)
+		if p != nil {
+			r.features.captions.permits[m.id] = p
 		}
 	})
-	return r.awaitDemand, err
+	return r.features.captions.awaitDemand, err
 }
 
 // awaitDemand repeats this node's demand unless the room's state has it, to learn the outcome.
-func (r *liveRoom) awaitDemand(ctx context.Context) error {
+func (cs *captioning) awaitDemand(ctx context.Context) error {
+	r := cs.room
 	err := r.request(ctx, func() (*request, error) {
-		demand := r.captionDemand()
+		demand := cs.wanted()
 		if !demand.Wanted || demand == r.replica.Room().CaptionDemandOf(demand.Node) {
 			return nil, errAnnounced
 		}
@@ -128,41 +129,42 @@ func (s *Seat) SendCaption(compose func(own room.Participant, model *room.Room) 
 	c, err := compose(own, r.replica.Room())
 	if err == nil {
 		c.Began = m.drafts.began(c)
-		r.relayCaption(c, r.rooms.self)
+		r.features.captions.relay(c, r.rooms.self)
 	}
 	return err
 }
 
-// relayCaption delivers a caption locally, and passes it on along the streams between the owner node and its followers,
-// except to the node that it came from. Older nodes ignore the frame.
-func (r *liveRoom) relayCaption(c Caption, from node.Process) {
+// relay delivers a caption locally, and passes it on along the streams between the owner node and its followers,
+// except to the node that it came from.
+func (cs *captioning) relay(c Caption, from node.Process) {
+	r := cs.room
 	if r.replica == nil || !r.replica.Room().Captions().Wanted {
-		r.forgetUtterance(c.Utterance)
+		cs.forgetUtterance(c.Utterance)
 		return
 	}
-	if c.Utterance != "" && !r.trackUtterance(c, from == r.rooms.self) {
+	if c.Utterance != "" && !cs.trackUtterance(c, from == r.rooms.self) {
 		return
 	}
-	r.showCaption(c)
+	cs.show(c)
 	for p, stream := range r.core().Peers() {
-		// A follower passes on only its own captions, and the owner only to nodes with readers.
-		if p != from && (!r.core().Owns() || r.replica.Room().CaptionDemandOf(nodeID(p)).Wanted) {
+		if p != from && cs.isReadOn(p) {
 			r.write(stream, roomFrame{Caption: &c})
 		}
 	}
 }
 
-// showCaption delivers a caption to this node's readers.
-func (r *liveRoom) showCaption(c Caption) {
+// show delivers a caption to this node's readers.
+func (cs *captioning) show(c Caption) {
+	r := cs.room
 	model := r.replica.Room()
-	for _, m := range r.captioning.viewers {
+	for _, m := range cs.viewers {
 		p, _ := model.Participant(m.id)
 		if frame := c.frameFor(p.JoinedAt); frame != nil && !slices.ContainsFunc(c.Users, m.hasBlocked) {
 			m.seat.client.Notify(frame)
 		}
 	}
-	if outside := r.outsideReaders(); outside.Show != nil {
-		if frame := c.frameFor(r.broadcasting.audience.since); frame != nil {
+	if outside := cs.outsideReaders(); outside.Show != nil {
+		if frame := c.frameFor(r.features.broadcast.audience.since); frame != nil {
 			outside.Show(frame, model.Info().Broadcast.ShowSpeakers)
 		}
 	}
@@ -187,15 +189,15 @@ func (a *Audience) SetReaders(readers OutsideReaders) (transcribing bool) {
 	return transcribing
 }
 
-func (r *liveRoom) outsideReaders() OutsideReaders {
-	if a := r.broadcasting.audience; a != nil && a.feed != nil {
+func (cs *captioning) outsideReaders() OutsideReaders {
+	if a := cs.room.features.broadcast.audience; a != nil && a.feed != nil {
 		return a.readers
 	}
 	return OutsideReaders{}
 }
 
-func (r *liveRoom) hasReaders() bool {
-	return len(r.captioning.viewers) > 0 || r.outsideReaders().Show != nil
+func (cs *captioning) hasReaders() bool {
+	return len(cs.viewers) > 0 || cs.outsideReaders().Show != nil
 }
 
 func (m *member) hasBlocked(user string) bool {
@@ -203,43 +205,45 @@ func (m *member) hasBlocked(user string) bool {
 	return blocked
 }
 
-func (r *liveRoom) setViewer(m *member, watch bool) {
-	c := &r.captioning
+func (cs *captioning) setViewer(m *member, watch bool) {
 	switch {
 	case !watch:
-		delete(c.viewers, m.id)
-		delete(c.permits, m.id)
-	case c.viewers == nil:
-		c.viewers, c.permits = map[string]*member{m.id: m}, make(map[string]*permit)
+		delete(cs.viewers, m.id)
+		delete(cs.permits, m.id)
+	case cs.viewers == nil:
+		cs.viewers, cs.permits = map[string]*member{m.id: m}, make(map[string]*permit)
 	default:
-		c.viewers[m.id] = m
+		cs.viewers[m.id] = m
 	}
 }
 
 // awaitsReaders reports whether readerGrace is running. It ends early with the room or its listen link.
-func (r *liveRoom) awaitsReaders() bool {
-	return time.Now().Before(r.captioning.graceUntil) && r.replica != nil && r.replica.Room().Len() > 0 &&
+func (cs *captioning) awaitsReaders() bool {
+	r := cs.room
+	return time.Now().Before(cs.graceUntil) && r.replica != nil && r.replica.Room().Len() > 0 &&
 		r.replica.Room().Info().Broadcast.Public
 }
 
 // followOutsideReaders starts readerGrace when the last of them leaves.
-func (r *liveRoom) followOutsideReaders() {
-	c, had := &r.captioning, r.captioning.readOutside
-	c.readOutside = r.rooms.cfg.Transcriber != nil && r.outsideReaders().MayTranscribe
-	if had && !c.readOutside && node.AllHave(r.rooms.nodes.Others(), node.Merging) {
-		c.graceUntil = time.Now().Add(readerGrace)
+func (cs *captioning) followOutsideReaders() {
+	r := cs.room
+	had := cs.readOutside
+	cs.readOutside = r.rooms.cfg.Transcriber != nil && cs.outsideReaders().MayTranscribe
+	if had && !cs.readOutside {
+		cs.graceUntil = time.Now().Add(readerGrace)
 		r.after(readerGrace, func() {}) // for the sync that follows
 	}
 }
 
-func (r *liveRoom) captionDemand() room.CaptionDemand {
-	if !r.hasReaders() && r.awaitsReaders() {
+func (cs *captioning) wanted() room.CaptionDemand {
+	r := cs.room
+	if !cs.hasReaders() && cs.awaitsReaders() {
 		return room.CaptionDemand{Node: nodeID(r.rooms.self), Wanted: true, Engine: true, Idle: true}
 	}
 	return room.CaptionDemand{
 		Node:   nodeID(r.rooms.self),
-		Wanted: r.hasReaders(),
-		Engine: r.rooms.cfg.Transcriber != nil && (r.captioning.mayTranscribe() || r.outsideReaders().MayTranscribe),
+		Wanted: cs.hasReaders(),
+		Engine: r.rooms.cfg.Transcriber != nil && (cs.mayTranscribe() || cs.outsideReaders().MayTranscribe),
 	}
 }
 
@@ -247,52 +251,36 @@ func demandRequest(d room.CaptionDemand) *request {
 	return &request{command: replica.Command{Kind: replica.Captions, Captions: &d}}
 }
 
-// syncCaptions makes the room's state show whether this node has viewers. It runs after every change, with the room
-// locked.
-func (r *liveRoom) syncCaptions() {
-	c := &r.captioning
-	if r.followOutsideReaders(); r.replica == nil || r.ended ||
-		!r.hasReaders() && c.pending == nil && len(r.replica.Room().CaptionDemands()) == 0 {
-		return
-	}
-	r.watchPermits()
-	if c.pending != nil && !r.requests.has(c.pending.command.Request) {
-		select {
-		case err := <-c.pending.result:
-			if err != nil {
-				c.refused = true
-			}
-		default:
-		}
-		c.pending = nil
-	}
-	demand := r.captionDemand()
-	if c.pending == nil && r.hasOwner() && !c.refused &&
-		demand != r.replica.Room().CaptionDemandOf(demand.Node) {
-		c.pending = demandRequest(demand)
-		r.post(c.pending)
-	}
-	if c.orphans != nil || len(r.orphanedDemands()) == 0 {
-		return
-	}
-	c.orphans = r.after(orphanGrace, func() {
-		c.orphans = nil
-		for _, id := range r.orphanedDemands() {
-			r.post(demandRequest(room.CaptionDemand{Node: id}))
-		}
-	})
+// isReadOn reports whether a peer is sent captions. The owner gets all, and passes them on to nodes with readers.
+func (cs *captioning) isReadOn(peer node.Process) bool {
+	r := cs.room
+	return !r.core().Owns() || r.replica.Room().CaptionDemandOf(nodeID(peer)).Wanted
 }
 
-// orphanedDemands returns, on the owner node, the nodes that want captions but no longer follow it.
-func (r *liveRoom) orphanedDemands() (nodes []string) {
-	latest := r.core().Latest()
-	if latest == nil || r.ended {
-		return nil
+// isUnused reports whether no node has readers, and this one has nothing to withdraw.
+func (cs *captioning) isUnused() bool {
+	return !cs.hasReaders() && cs.demand.pending == nil && len(cs.room.replica.Room().CaptionDemands()) == 0
+}
+
+// sync makes the room's state show whether this node has readers.
+func (cs *captioning) sync() {
+	r := cs.room
+	cs.followOutsideReaders()
+	if r.replica == nil || r.ended || cs.isUnused() {
+		return
 	}
-	for _, d := range latest.Room().CaptionDemands() {
-		if !r.isPeer(d.Node) {
-			nodes = append(nodes, d.Node)
-		}
+	cs.watchPermits()
+	_ = cs.demand.settle(r) // awaitDemand reports a refusal
+	if demand := cs.wanted(); demand != r.replica.Room().CaptionDemandOf(demand.Node) {
+		cs.demand.send(r, demandRequest(demand))
+	}
+	cs.demand.watchOrphans(r, nodesWithDemand,
+		func(id string) *request { return demandRequest(room.CaptionDemand{Node: id}) })
+}
+
+func nodesWithDemand(model *room.Room) (nodes []string) {
+	for _, d := range model.CaptionDemands() {
+		nodes = append(nodes, d.Node)
 	}
 	return nodes
 }

@@ -22,6 +22,7 @@ type replicating struct {
 	reported bool                // the core has had a Use
 	inUse    bool                // as last reported
 	streams  map[replication.Stream]*link.Stream
+	inviting bool // an invitation for a standby waits or is under way
 	timer    *time.Timer
 	tickAt   time.Time // of timer; zero if it is not armed
 }
@@ -69,13 +70,8 @@ func (r *liveRoom) stopCore() {
 // checkCommand refuses what the replica cannot judge by itself.
 func (r *liveRoom) checkCommand(latest *replica.Replica, c *replica.Command) error {
 	spareRole(latest.Room(), c)
-	switch {
-	case c.Kind == replica.ChangeKey && r.core().HasFollowerBefore(c.Kind.Generation()):
-		return errOlderNode // its clients would not learn of the change
-	case c.Kind == replica.Join && c.Join != nil:
+	if c.Kind == replica.Join && c.Join != nil {
 		return r.rooms.checkRetired(r.name, latest.Room(), c.Join.Request)
-	case beginsStall(*c) && !r.replicatesStalls():
-		return ConflictError("a node of an earlier release serves this room")
 	}
 	return nil
 }
@@ -96,7 +92,8 @@ func (r *liveRoom) step(in replication.Input) {
 	if !s.inUse && r.isInUse() {
 		s.reported, s.inUse, s.queued = true, true, append(s.queued, replication.Use{InUse: true})
 	}
-	if s.queued = append(s.queued, in); s.stepping {
+	s.queued = append(s.queued, in)
+	if s.stepping {
 		return
 	}
 	s.stepping = true
@@ -110,7 +107,8 @@ func (r *liveRoom) step(in replication.Input) {
 	if at.IsZero() || r.rooms.ctx.Err() != nil || !s.tickAt.IsZero() && !at.Before(s.tickAt) {
 		return
 	}
-	if s.tickAt = at; s.timer != nil {
+	s.tickAt = at
+	if s.timer != nil {
 		s.timer.Reset(time.Until(at))
 		return
 	}
@@ -140,20 +138,22 @@ func (r *liveRoom) handle(out replication.Output) {
 	case replication.Rejected:
 		r.requests.reject(out.Request, errorOf(out))
 	case replication.Installed:
-		r.installed(out.Before, out.Merged)
+		r.installed(out.Before)
 	case replication.Synced:
 		r.synced()
 	case replication.Welcomed:
-		r.watchStalls() // an older follower ends all stalls
-		if !r.core().Owns() || r.replica.Room().CaptionDemandOf(nodeID(out.Peer)).Wanted {
-			r.repeatUtterances(out.Stream)
-		}
+		r.features.welcomed(out.Peer, out.Stream)
+	case replication.RoleChanged:
+		r.logRole(out)
+	case replication.Merged:
+		r.logMerge(out)
 	case replication.OpenRelay:
 		if number := r.relays.open(out.Peer, out.Route); number != 0 {
 			r.write(out.Stream, roomFrame{Route: &number})
 		}
 	case replication.CloseRelay:
-		if r.relays.close(out.Peer); out.Peer == (node.Process{}) {
+		r.relays.close(out.Peer)
+		if out.Peer == (node.Process{}) {
 			r.relays.closeAll()
 		}
 	case replication.Remnant:
@@ -176,7 +176,7 @@ func errorOf(r replication.Rejected) error {
 }
 
 func (r *liveRoom) synced() {
-	r.broadcasting.refused, r.captioning.refused = false, false
+	r.features.synced()
 	if r.core().Owns() {
 		r.emitRoster()
 		r.relays.closeOthers()
@@ -210,10 +210,11 @@ func (r *liveRoom) repair() {
 	r.replication.queued = slices.Insert(r.replication.queued, 0, replication.Input(replication.Repair{}))
 	r.rooms.cfg.Tasks.Go(func() {
 		r.do(func() {
-			if r.step(replication.Tick{}); !r.ended {
+			r.step(replication.Tick{})
+			if !r.ended {
 				// Adopting nothing only bumps the version.
-				nothing := replica.Diverged{Version: r.replica.Room().Info().Version}
-				r.post(&request{command: replica.Command{Kind: replica.Adopt, Diverged: &nothing}})
+				nothing := replica.Adoption{Version: r.replica.Room().Info().Version}
+				r.post(&request{command: replica.Command{Kind: replica.Adopt, Adoption: &nothing}})
 				r.reconcileMembers()
 			}
 		})

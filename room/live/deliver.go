@@ -10,6 +10,7 @@ import (
 // deliver notifies local participants of a command's outcome and updates their media. The replica has already applied
 // the command. The room must be locked.
 func (r *liveRoom) deliver(o replica.Outcome) {
+	r.indexEvents(o.Events)
 	r.emit(o)
 	c := &o.Entry.Command
 	var q *request
@@ -124,7 +125,9 @@ func (r *liveRoom) apply(o replica.Outcome) {
 	case replica.Publish:
 		r.relays.reroute(o.Entry.Command.Participant)
 	case replica.Adopt:
-		r.applyAdoption(o)
+		if len(o.Events) == 0 { // the version has increased all the same
+			r.forceResync()
+		}
 		r.invitingChanged()
 	case replica.Moderate:
 		if action := o.Entry.Command.Moderation.Action; action == room.OpenInvites || action == room.CloseInvites {
@@ -145,28 +148,5 @@ func (r *liveRoom) dismiss(m *member, left room.Event, order *room.ModerationReq
 	r.remove(m)
 	if left.Reason != room.Departed {
 		r.afterUnlock(m.seat.client.Ended)
-	}
-}
-
-// applyAdoption routes the media of participants merged from a diverged replica. A local member is removed if the same
-// user is in the room through another node.
-func (r *liveRoom) applyAdoption(o replica.Outcome) {
-	for id, seat := range o.Vacated {
-		if m := r.members[id]; m != nil && m.seat.session == seat.Session && seat.Process == r.rooms.self {
-			if r.lostKey(o.Entry.Command.Diverged, id) {
-				endForKeyChange(m.seat.client)
-			} else {
-				m.seat.client.Replaced()
-			}
-			r.remove(m)
-			r.afterUnlock(m.seat.client.Ended)
-		}
-	}
-	for _, adopted := range o.Entry.Command.Diverged.Members {
-		r.relays.reroute(adopted.Member.Participant.ID)
-	}
-	if len(o.Events) == 0 {
-		// The version has increased without an event.
-		r.forceResync()
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"hubbub/internal/quota"
 	"hubbub/room"
@@ -22,8 +21,6 @@ func (s *Seat) Encrypted() (encrypted bool) {
 func (s *Seat) RotateKeys(ctx context.Context, keys room.Keys) error {
 	return s.execute(ctx, replica.Command{Kind: replica.RotateKeys, Keys: &keys}, nil)
 }
-
-const errOlderNode = ConflictError("the link cannot be changed while a node of an earlier release serves this room")
 
 // RetiredKeys remembers replaced keys beyond the lifetime of their room, on all nodes.
 type RetiredKeys interface {
@@ -82,14 +79,6 @@ func endForKeyChange(c Client) {
 	} else {
 		c.Removed()
 	}
-}
-
-// lostKey reports whether a participant of a diverged replica has a key that the room has replaced.
-func (r *liveRoom) lostKey(diverged *replica.Diverged, participant string) bool {
-	return slices.ContainsFunc(diverged.Members, func(d replica.DivergedMember) bool {
-		_, changed := errors.AsType[room.KeyChangedError](r.replica.Room().CheckKey(d.Member.KeyID))
-		return changed && d.Member.Participant.ID == participant
-	})
 }
 
 // Encrypted reports whether a room, on any node, is known to be end-to-end encrypted. It serves early refusals: the

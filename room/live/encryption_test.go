@@ -10,7 +10,6 @@ import (
 
 	"hubbub/internal/quota"
 	"hubbub/room"
-	"hubbub/room/replica"
 	"hubbub/test/helpers/wait"
 )
 
@@ -27,7 +26,7 @@ func joinWithKey(t *testing.T, rooms *Rooms, user, keyID string) (c *testClient,
 	return c, id, err
 }
 
-func TestKeyChangeNeedsCurrentNodesAndSurvivesFailover(t *testing.T) {
+func TestKeyChangeSurvivesFailover(t *testing.T) {
 	inCluster(t, func(t *testing.T, c testCluster) {
 		nodes := c.start(t, "a", "b", "c")
 		owner, follower := nodes[0], nodes[1]
@@ -39,9 +38,6 @@ func TestKeyChangeNeedsCurrentNodesAndSurvivesFailover(t *testing.T) {
 		require.NoError(t, err)
 		change := room.KeyChangeRequest{KeyID: "A", NewKeyID: "B", Commit: "commit", Recipients: []string{benID}}
 
-		leave := followAs(owner, replica.ChangeKey.Generation()-1)
-		require.ErrorIs(t, ana.ChangeKey(t.Context(), change), errOlderNode)
-		leave()
 		require.NoError(t, ana.ChangeKey(t.Context(), change))
 
 		_ = owner.nodes.Close(t.Context())

@@ -166,7 +166,7 @@ func (r *liveRoom) executeExternal(ctx context.Context, a externalCommand) (resu
 			if target, here := latest.Room().ByUser(a.User); here && a.User != "" {
 				order.Target = target.ID
 			}
-			// Older releases accept moderation commands only from a session in the room. Any session will do.
+			// A replica accepts moderation commands only from a session in the room. Any session will do.
 			seat, _ := latest.Seat(people[0].ID)
 			c.Moderation, c.Participant, c.Session = &order, people[0].ID, seat.Session
 		case c.Kind != replica.Announce && c.Kind != replica.Record && c.Kind != replica.StopRecording:

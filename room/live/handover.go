@@ -3,6 +3,7 @@ package live
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"hubbub/cluster"
@@ -22,19 +23,39 @@ const (
 	// longer counts as partitioned. All steps together must stay below requestTimeout.
 	offerTimeout = 3 * time.Second
 	offerBackoff = 50 * time.Millisecond
+	// maxHandovers limits the rooms that are paused at a time, so that none waits long behind the others.
+	maxHandovers = 64
+	handoverPoll = 2 * time.Millisecond
 )
 
 // HandOver transfers each locally owned room to another node, and asks to be replaced as a standby. A room stays here
-// while no other node can take it.
-func (rs *Rooms) HandOver(ctx context.Context) {
-	for _, r := range rs.all() {
-		r.do(func() { r.step(replication.Drain{}) })
-		for r.isHandingOver() {
-			if task.Sleep(ctx, time.Millisecond) != nil {
-				return
+// while no other node can take it. With unusedOnly, rooms with local participants wait, which spares this node
+// following their next owner.
+func (rs *Rooms) HandOver(ctx context.Context, unusedOnly bool) {
+	var paused []*liveRoom
+	awaitAtMost := func(limit int) bool {
+		for {
+			paused = slices.DeleteFunc(paused, func(r *liveRoom) bool { return !r.isHandingOver() })
+			if len(paused) <= limit {
+				return true
+			}
+			if task.Sleep(ctx, handoverPoll) != nil {
+				return false
 			}
 		}
 	}
+	for _, r := range rs.all() {
+		r.do(func() {
+			if !unusedOnly || !r.isInUse() {
+				r.step(replication.Drain{})
+			}
+		})
+		paused = append(paused, r)
+		if len(paused) >= maxHandovers && !awaitAtMost(maxHandovers/2) {
+			return
+		}
+	}
+	awaitAtMost(0)
 }
 
 func (r *liveRoom) isHandingOver() bool {

@@ -48,7 +48,7 @@ func (rs *Rooms) Inspect(ctx context.Context, name string) (Inspection, error) {
 		}
 		claim, known := rs.nodes.Directory.Known(name)
 		if found.Total == 0 && found.Info.Recording.ID == "" && known && claim.Owner != rs.self {
-			return found, UnavailableError("owner node is unavailable or runs an older release")
+			return found, UnavailableError("owner node is unavailable")
 		}
 	}
 	if found.Total == 0 {

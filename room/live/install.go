@@ -9,26 +9,23 @@ import (
 )
 
 // installed brings members, media and clients in line with a replica that has replaced another one. before may be nil.
-func (r *liveRoom) installed(before *replica.Replica, merged bool) {
+func (r *liveRoom) installed(before *replica.Replica) {
+	r.indexAll()
 	for id, m := range r.members {
 		seat, _ := r.replica.Seat(id)
-		switch p, here := r.replica.Room().Participant(id); {
-		case here && (seat.Session == m.seat.session || !merged || r.requests.isJoining(seat.Session)):
+		p, here := r.replica.Room().Participant(id)
+		if here && (seat.Session == m.seat.session || r.requests.isJoining(seat.Session)) {
 			m.updated(p)
 			r.ignoreBlocked(m)
-		case merged:
+		} else {
 			r.unseat(m)
 		}
 	}
 	r.relays.rerouteAll()
 	r.later(r.reconcileMembers)
 	r.later(r.configure)
-	switch {
-	case before == nil:
-	case merged:
+	if before != nil {
 		r.announceMerge(before)
-	default:
-		r.mergeFrom(before)
 	}
 }
 
@@ -73,42 +70,6 @@ func (r *liveRoom) announceMerge(before *replica.Replica) {
 		},
 		Messages: added,
 	})
-}
-
-// mergeFrom sends an owner before node.Merging what the previous local replica has and its state lacks: local
-// participants, messages and moderation decisions.
-func (r *liveRoom) mergeFrom(before *replica.Replica) {
-	diverged := before.DivergedFrom(r.rooms.self, r.replica)
-	// Skip participants who left while there was no owner.
-	diverged.Members = slices.DeleteFunc(diverged.Members, func(d replica.DivergedMember) bool {
-		m := r.members[d.Member.Participant.ID]
-		return m == nil || m.seat.session != d.Seat.Session
-	})
-	seen, now := before.Room().Info().Version, r.replica.Room().Info().Version
-	if diverged.Empty(now) {
-		// Clients detect a gap only if a version is skipped. With at most one new version, the owner must create
-		// another, unless the roster is unchanged.
-		same := haveSameRoster(before, r.replica)
-		if now > seen+1 || same && now > seen {
-			r.forceResync()
-		}
-		if now > seen+1 || same {
-			return
-		}
-	}
-	r.post(&request{command: replica.Command{Kind: replica.Adopt, Diverged: &diverged}})
-}
-
-func haveSameRoster(a, b *replica.Replica) bool {
-	if a.Room().Len() != b.Room().Len() {
-		return false
-	}
-	for _, p := range a.Room().Participants() {
-		if other, here := b.Room().Participant(p.ID); !here || !p.Equal(other) {
-			return false
-		}
-	}
-	return true
 }
 
 // reconcileMembers corrects the owner's view of which participants are on this node and whether they are connected.

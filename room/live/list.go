@@ -31,7 +31,7 @@ type User struct {
 
 type rosterRequest struct {
 	Room string `json:"room"`
-	// Who, if set, requests an admission check for this user. Older nodes ignore it.
+	// Who, if set, requests an admission check for this user.
 	Who *room.JoinRequest `json:"who,omitempty"`
 }
 
@@ -252,35 +252,6 @@ func (rs *Rooms) Seats(name string) []*Seat {
 		return r.seats()
 	}
 	return nil
-}
-
-// HasAny reports whether any of the sessions, on any node, has a participant in a room replicated here.
-func (rs *Rooms) HasAny(sessions []string) bool {
-	found := false
-	for _, r := range rs.all() {
-		r.read(func(state *replica.Replica) {
-			for _, id := range sessions {
-				_, seated := state.BySession(id)
-				found = found || seated
-			}
-		})
-	}
-	return found
-}
-
-// HasRemoved reports whether a room that is replicated here has removed a user's session, other than by a ban or a
-// key change. A standalone node does not remember that.
-func (rs *Rooms) HasRemoved(user, session string) (found bool) {
-	if rs.nodes.IsStandalone() {
-		return false
-	}
-	for _, r := range rs.all() {
-		r.read(func(state *replica.Replica) {
-			gone := state.DepartureOf(user)
-			found = found || gone.Expels(session) && gone.Reason == room.Removed && !gone.KeyChanged
-		})
-	}
-	return found
 }
 
 // Participants returns the participants of the session's room, or nil outside a room.

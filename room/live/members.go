@@ -89,7 +89,7 @@ func (r *liveRoom) deliverJoin(o replica.Outcome, q *request) {
 	if old := m.seat; old != seat {
 		resumes := slices.Contains(o.Entry.Command.Join.Resumes, old.session)
 		if !resumes {
-			r.setViewer(m, false) // another device
+			r.features.deviceLeft(m)
 		}
 		old.vacate(m)
 		if resumes && old.isMigrating() {

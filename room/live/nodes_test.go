@@ -65,15 +65,6 @@ func openTea(t *testing.T, user string, nodes ...*Rooms) *testClient {
 	return c
 }
 
-// followAs gives the room "tea" a follower of another generation, until leave is called.
-func followAs(owner *Rooms, generation int) (leave func()) {
-	tea, stream := owner.find("tea"), replication.Stream(owner.routes.next())
-	tea.complete(replication.Accepted{
-		Stream: stream, Peer: node.Process{Name: "older", Boot: "1"}, Hello: replication.Hello{Generation: generation},
-	})
-	return func() { tea.complete(replication.Closed{Stream: stream}) }
-}
-
 // say sends a message and returns its number.
 func (c *testClient) say(t *testing.T, text string) (seq int) {
 	t.Helper()
@@ -103,7 +94,7 @@ func TestHandoverAndFailover(t *testing.T) {
 
 		first.nodes.Members.SetDraining(true)
 		wait.Until(t, "the room is handed over to the node with most participants", func() bool {
-			first.HandOver(t.Context())
+			first.HandOver(t.Context(), false)
 			return second.find("tea").isOwn()
 		})
 		assert.Equal(t, 2, ana.say(t, "two"), "sequence number after the handover")
@@ -132,7 +123,7 @@ func TestCommandsAreBufferedDuringHandover(t *testing.T) {
 		cleo := enterTest(t, nodes[2], "tea", "cleo")
 		synctest.Wait()
 		c.Split(map[string]int{"b": 1})
-		go nodes[0].HandOver(t.Context())
+		go nodes[0].HandOver(t.Context(), false)
 		synctest.Wait()
 		require.True(t, nodes[0].find("tea").isHandingOver())
 		assert.Equal(t, 1, cleo.say(t, "one"))

@@ -79,7 +79,7 @@ func TestDrainHandsOverTheStandbyOfADeadNode(t *testing.T) {
 				time.Sleep(after)
 				standby.nodes.SetDraining()
 				wait.Until(t, "the node has drained", func() bool {
-					standby.HandOver(t.Context())
+					standby.HandOver(t.Context(), false)
 					return !standby.NeedNode()
 				})
 				require.NoError(t, standby.nodes.Close(t.Context()))
@@ -213,7 +213,7 @@ func TestRoomOutlivesANodeThatDiesAfterALongPartition(t *testing.T) {
 		ana.moderate(t, room.ServerMute, "ben")
 		ana.moderate(t, room.Lock, "")
 		c.Split(map[string]int{"a": 1})
-		time.Sleep(3 * nodes[0].cfg.Grace)
+		time.Sleep(3*nodes[0].cfg.Grace + remnantInterval/2) // both resume before the next offer of the remnant
 		require.True(t, nodes[1].find("tea") == nil && nodes[2].find("tea") == nil)
 
 		for i, user := range []string{"ben", "ana"} {

@@ -18,7 +18,7 @@ import (
 // RPC kinds.
 const (
 	kindReplica = "replica" // checks whether a node has a replica of a room
-	kindInvite  = "standby" // asks a node to follow a room; since node.Merging
+	kindInvite  = "standby" // asks a node to follow a room
 )
 
 const (
@@ -33,11 +33,6 @@ const (
 // handleIO carries out an output of the core that concerns other nodes. It does not block.
 func (r *liveRoom) handleIO(out replication.Output) {
 	rs := r.rooms
-	run := func(f func()) {
-		if rs.ctx.Err() == nil {
-			rs.cfg.Tasks.Go(f)
-		}
-	}
 	switch out := out.(type) {
 	case replication.Send:
 		streams := make([]*link.Stream, len(out.Streams))
@@ -53,15 +48,15 @@ func (r *liveRoom) handleIO(out replication.Output) {
 	case replication.Learn:
 		rs.nodes.Directory.Learn(out.Claim)
 	case replication.Locate:
-		run(func() { r.locate(out.Lost) })
+		r.operate(r.urgency(), func(func()) { r.locate(out.Lost) })
 	case replication.Open:
-		run(func() { r.dial(out) })
+		r.operate(r.urgency(), func(done func()) { r.dial(out, done) })
 	case replication.Survey:
-		run(func() { r.complete(rs.survey(r.name, out)) })
+		r.operate(r.urgency(), func(func()) { r.complete(rs.survey(r.name, out)) })
 	case replication.Invite:
-		run(func() { rs.invite(out) })
+		r.invite(out)
 	case replication.Offer:
-		run(func() {
+		r.operate(task.Urgent, func(func()) { // the room is paused
 			defer r.complete(replication.Offered{})
 			r.offer(rs.ctx, out.To)
 		})
@@ -148,7 +143,7 @@ type replicaRequest struct {
 type replicaResponse struct {
 	Node  node.Process `json:"node"`
 	Holds bool         `json:"holds"` // a replica with participants
-	// Created is when that room was opened, in Unix milliseconds. Nodes before node.Merging omit it.
+	// Created is when that room was opened, in Unix milliseconds.
 	Created int64 `json:"created,omitempty"`
 	// Continues means that the replica continues the request's remnant.
 	Continues bool `json:"continues,omitempty"`
@@ -185,6 +180,7 @@ func (rs *Rooms) survey(name string, s replication.Survey) replication.Surveyed 
 			found.Holders = append(found.Holders, a.Node)
 		}
 	}
+	found.Busy = slices.ContainsFunc(found.Silent, rs.nodes.IsLinked)
 	return found
 }
 
@@ -203,8 +199,27 @@ type inviteRequest struct {
 	Bridge bool            `json:"bridge,omitempty"`
 }
 
-// invite sends an invitation. The core notices if nothing comes of it.
-func (rs *Rooms) invite(i replication.Invite) {
+// invite sends an invitation, unless the last one for a standby still waits. The core notices if nothing comes of it.
+func (r *liveRoom) invite(i replication.Invite) {
+	if i.Bridge {
+		r.operate(r.urgency(), func(func()) { r.rooms.sendInvitation(i) })
+		return
+	}
+	if r.replication.inviting {
+		return
+	}
+	r.replication.inviting = true
+	r.operate(task.Background, func(func()) {
+		var isNeeded bool
+		r.read(func(*replica.Replica) { isNeeded = r.core().NeedsStandby() })
+		if isNeeded {
+			r.rooms.sendInvitation(i)
+		}
+		r.read(func(*replica.Replica) { r.replication.inviting = false })
+	})
+}
+
+func (rs *Rooms) sendInvitation(i replication.Invite) {
 	ctx, cancel := context.WithTimeout(rs.ctx, locateTimeout)
 	defer cancel()
 	if _, err := rpc.Call[struct{}](ctx, rs.nodes, i.To, kindInvite, inviteRequest{i.Claim, i.Bridge}); err != nil {

@@ -3,6 +3,7 @@ package live
 import (
 	"cmp"
 
+	"hubbub/cluster/node"
 	"hubbub/room"
 	"hubbub/room/replica"
 )
@@ -64,12 +65,15 @@ func (r *liveRoom) configure() {
 	}
 	if missing := policy.Rules.RestrictionsSince(latest.Room().Rules()); !missing.Empty() {
 		// They were stored on another side of a partition.
-		r.post(&request{command: replica.Command{Kind: replica.Adopt, Diverged: &replica.Diverged{Rules: missing}}})
+		r.post(&request{command: replica.Command{Kind: replica.Adopt, Adoption: &replica.Adoption{Rules: missing}}})
+	}
+	if limit := r.rooms.cfg.Quality; limit != latest.QualityLimit() && node.AllHave(r.rooms.nodes.Others(), node.GroupCalls) {
+		settings.Quality = &limit
 	}
 	if settings != latest.Settings() || wasDeleted {
 		r.post(&request{command: replica.Command{Kind: replica.Configure, Settings: &settings, ClearChat: wasDeleted}})
 	}
-	r.configureBroadcast(latest.Room().Broadcast(), policy)
+	r.features.broadcast.configure(latest.Room().Broadcast(), policy)
 	if quality := policy.Rules.Quality; policy.Persistent && quality != latest.Room().ChosenQuality() {
 		r.post(&request{command: replica.Command{Kind: replica.SetQuality, Quality: quality}})
 	}

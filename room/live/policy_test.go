@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/room"
+	"hubbub/test/helpers/wait"
 )
 
 func TestPersistentRoomAppliesPolicy(t *testing.T) {
@@ -48,4 +49,17 @@ func TestPersistentRoomAppliesPolicy(t *testing.T) {
 		room.RoleOverride{Decision: room.Decision{User: "ana", State: room.StateBanned, Time: time.Now()}}))
 	require.Empty(t, ana.Room())
 	require.False(t, rooms.ApplyOverride("elsewhere", room.RoleOverride{}))
+}
+
+func TestNextOwnerAppliesItsQualityLimit(t *testing.T) {
+	inCluster(t, func(t *testing.T, c testCluster) {
+		nodes := c.start(t, "a", "b")
+		nodes[1].cfg.Quality = 32
+		openTea(t, "ana", nodes...)
+		enterTest(t, nodes[1], "tea", "ben")
+		require.Equal(t, 128, nodes[1].qualityOf("tea"))
+		nodes[0].HandOver(t.Context(), false)
+		wait.Until(t, "both nodes have the new limit",
+			func() bool { return nodes[0].qualityOf("tea") == 32 && nodes[1].qualityOf("tea") == 32 })
+	})
 }

@@ -29,64 +29,71 @@ const (
 	Emptied                       // the room ended
 )
 
-// recorded is the recording last reported to the Recorder.
-type recorded struct {
-	room.Recording
-
-	tap       *sfu.Tap
-	emptyAt   time.Time // when the last participant left, or zero
-	following bool      // the node had a replica at the last syncRecording
-}
-
 // maxStartDelay is how long after a recording's start, by the owner node's clock, a node may learn of it and still use
 // that moment as the start. It allows for clock skew.
 const maxStartDelay = 2 * time.Second
 
-// syncRecording opens or closes the audio tap to match the room's recording state. The room must be locked.
-func (r *liveRoom) syncRecording() {
+// recording is a room's recording state on this node. Guarded by the room lock.
+type recording struct {
+	room *liveRoom
+
+	reported  room.Recording // to the Recorder, last
+	tap       *sfu.Tap
+	emptyAt   time.Time // when the last participant left, or zero
+	wasActive bool      // the room was at the last sync
+}
+
+// sync opens or closes the audio tap to match the room's state.
+func (rec *recording) sync() {
+	r := rec.room
 	var now room.Recording
 	if r.isActive() {
 		now = r.replica.Room().Recording()
-		if r.replica.Room().Len() > 0 && now.ID == r.recorded.ID {
-			r.recorded.emptyAt = time.Time{}
-		} else if r.replica.Room().Len() == 0 && r.recorded.emptyAt.IsZero() {
-			r.recorded.emptyAt = time.Now()
-		}
+		rec.noteEmptiness(now)
 	}
-	following := r.recorded.following
-	r.recorded.following = r.isActive()
-	// A follower that arrives in an empty room has no audio, and its part would only lengthen the recording.
-	arrivesInEmptyRoom := r.recorded.ID == "" && now.ID != "" && r.replica.Room().Len() == 0 && !r.core().Owns()
-	if now.ID == r.recorded.ID || arrivesInEmptyRoom {
+	sawStart := rec.wasActive && time.Since(now.Since) <= maxStartDelay
+	rec.wasActive = r.isActive()
+	if now.ID == rec.reported.ID || rec.arrivesInEmptyRoom() {
 		return
 	}
 	recorder := r.rooms.cfg.Recorder()
-	if recorder == nil {
-		r.recorded.Recording = now
-		return
+	if recorder != nil && rec.reported.ID != "" {
+		rec.tap.Close()
+		recorder.End(rec.reported, rec.endReason(), cmp.Or(rec.emptyAt, time.Now()))
 	}
-	if r.recorded.ID != "" {
-		r.recorded.tap.Close()
-		reason := Stopped
-		if !r.recorded.emptyAt.IsZero() {
-			reason = Emptied // its last participant has not returned
-		}
-		if !r.isActive() {
-			reason = Elsewhere
-			if r.core().Owns() {
-				reason = Emptied
-			}
-		}
-		recorder.End(r.recorded.Recording, reason, cmp.Or(r.recorded.emptyAt, time.Now()))
-	}
-	r.recorded = recorded{Recording: now, following: r.isActive()}
-	if now.ID != "" {
-		if following && time.Since(now.Since) <= maxStartDelay {
+	rec.reported, rec.tap, rec.emptyAt = now, nil, time.Time{}
+	if recorder != nil && now.ID != "" {
+		if sawStart {
 			now.Since = time.Now()
 		}
-		r.recorded.tap = r.router.Tap()
-		recorder.Begin(r.name, now, r.recorded.tap)
+		rec.tap = r.router.Tap()
+		recorder.Begin(r.name, now, rec.tap)
 	}
+}
+
+func (rec *recording) noteEmptiness(now room.Recording) {
+	switch isEmpty := rec.room.replica.Room().Len() == 0; {
+	case !isEmpty && now.ID == rec.reported.ID:
+		rec.emptyAt = time.Time{}
+	case isEmpty && rec.emptyAt.IsZero():
+		rec.emptyAt = time.Now()
+	}
+}
+
+// arrivesInEmptyRoom reports whether this node is a follower whose part would have no audio, and only lengthen the file.
+func (rec *recording) arrivesInEmptyRoom() bool {
+	r := rec.room
+	return rec.reported.ID == "" && r.replica.Room().Len() == 0 && !r.core().Owns()
+}
+
+func (rec *recording) endReason() RecordingEnd {
+	switch r := rec.room; {
+	case !r.isActive() && !r.core().OwnedLast():
+		return Elsewhere
+	case !r.isActive() || !rec.emptyAt.IsZero():
+		return Emptied
+	}
+	return Stopped
 }
 
 // Recording returns the active recording of the session's room, or the zero value.

@@ -15,7 +15,7 @@ import (
 )
 
 // kindRemnant is the kind of a stream that carries one replica.Snapshot to the owner node, and back whether it was
-// merged. It exists since node.Merging.
+// merged.
 const kindRemnant = "remnant"
 
 // remnantInterval is how often a node checks whether the room of a remnant has an owner.

@@ -63,6 +63,15 @@ func (rq *requests) isJoining(session string) bool {
 	return false
 }
 
+func (rq *requests) isJoiningWithMedia() bool {
+	for _, q := range rq.byNumber {
+		if q.joining != nil && q.joining.media != nil {
+			return true
+		}
+	}
+	return false
+}
+
 // request submits a command and waits until it has been applied and delivered locally. prepare builds the request under
 // the room lock.
 func (r *liveRoom) request(ctx context.Context, prepare func() (*request, error)) error {

@@ -32,7 +32,7 @@ func (r *liveRoom) applyRestrictions() {
 			continue
 		}
 		if want != room.Unrestricted {
-			m.stopForwarding() // without waiting for the owner, which may be an older release
+			m.stopForwarding() // without waiting for the owner
 		}
 		r.post(
 			&request{

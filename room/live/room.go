@@ -34,17 +34,16 @@ type liveRoom struct {
 	requests  requests
 	snapshot  snapshot
 	memory    reservation
+	indexed   map[string]struct{} // the users that Rooms.users lists for this room
 
 	replication replicating
 
 	router   *sfu.Router
 	relays   relays
-	recorded recorded
 	draining int // participants who moved to another node but still have media here
 
-	broadcasting broadcasting
-	captioning   captioning
-	stalls       stallWatch
+	features features
+	stalls   stallWatch
 
 	deferred []func() // run before the lock is released
 	unlocked []func() // run in order after the lock is released
@@ -62,9 +61,11 @@ func (rs *Rooms) newRoom(name string, opener quota.Key, permit *quota.Pool) *liv
 		router:    rs.cfg.SFU.NewRouter(),
 		members:   make(map[string]*member),
 		unbatched: make(map[string]*member),
+		indexed:   make(map[string]struct{}),
 		memory:    reservation{pool: rs.memory, key: opener},
 	}
 	r.relays.room = r
+	r.features.attach(r)
 	r.startCore()
 	return r
 }
@@ -108,13 +109,11 @@ func (r *liveRoom) locked(f func()) []func() {
 		r.router.SetBitrateCap(r.replica.Room().BitrateCap())
 	}
 	r.runDeferred()
-	r.syncBroadcast()
-	r.syncCaptions()
+	r.features.changed()
 	for r.reportUse() {
 		r.runDeferred()
 	}
-	r.syncRecording()
-	r.syncTranscription()
+	r.features.settled()
 	if r.snapshot.replica != r.replica {
 		r.snapshot = snapshot{} // do not retain the previous replica
 	}
@@ -159,16 +158,17 @@ func (r *liveRoom) afterUnlock(f func()) { r.unlocked = append(r.unlocked, f) }
 
 // isInUse reports whether the room has local or joining participants, listeners or media.
 func (r *liveRoom) isInUse() bool {
-	return len(r.members) > 0 || r.requests.len() > 0 || r.broadcasting.audience != nil || r.draining > 0 ||
-		r.relays.areClosing() || r.awaitsReaders()
+	carriesMedia := r.draining > 0 || r.relays.areClosing()
+	return len(r.members) > 0 || r.requests.len() > 0 || carriesMedia || r.features.needRoom()
 }
 
 // isActive reports whether the room has a state here that is more than a standby's.
 func (r *liveRoom) isActive() bool { return r.replica != nil && !r.ended && !r.core().IsStandby() }
 
 func (r *liveRoom) end() {
-	r.endUtterances()
+	r.features.ending()
 	r.ended = true
+	r.indexAll()
 	r.chargeMemory()
 	r.stopCore()
 	r.relays.closeAll()

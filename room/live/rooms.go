@@ -80,15 +80,17 @@ type Config struct {
 //
 // It is safe for concurrent use. Lock order: room, Seat, Rooms, directory. No lock is held during network I/O.
 type Rooms struct {
-	cfg      Config
-	ctx      context.Context
-	nodes    *cluster.Nodes
-	self     node.Process
-	log      *slog.Logger
-	routes   routes
-	memory   *quota.Pool // bytes that rooms use beyond freeMemory
-	limit    atomic.Int64
-	remnants remnantIndex
+	cfg        Config
+	ctx        context.Context
+	nodes      *cluster.Nodes
+	self       node.Process
+	log        *slog.Logger
+	routes     routes
+	memory     *quota.Pool // bytes that rooms use beyond freeMemory
+	limit      atomic.Int64
+	remnants   remnantIndex
+	users      userIndex
+	operations *task.Turns
 	// unsavedRemnants counts the remnants with something that no other node has.
 	unsavedRemnants atomic.Int64
 
@@ -111,12 +113,12 @@ func New(ctx context.Context, cfg Config) *Rooms {
 	rs := &Rooms{
 		cfg: cfg, ctx: ctx, nodes: cfg.Nodes, self: cfg.Nodes.Self(), log: cfg.Log,
 		memory: quota.NewPool(roomsMemory), noMediaLog: rate.Sometimes{First: 100, Interval: time.Second},
-		flushing: make(map[string]int),
-		byName:   make(map[string]*liveRoom), permits: quota.NewPool(maxRooms), standbys: quota.NewPool(2 * maxRooms),
+		flushing: make(map[string]int), operations: task.NewTurns(maxOperations, operationTime),
+		byName: make(map[string]*liveRoom), permits: quota.NewPool(maxRooms), standbys: quota.NewPool(2 * maxRooms),
 	}
 	rs.limit.Store(int64(cfg.Limit))
 	rs.tracker = occupancy.New(
-		occupancy.Config{Nodes: cfg.Nodes, VisitOwned: rs.visitOwned, Count: rs.countRemote, Log: cfg.Log},
+		occupancy.Config{Nodes: cfg.Nodes, VisitOwned: rs.visitOwned, Log: cfg.Log},
 	)
 	rpc.Handle(cfg.Nodes, kindRoster, rs.serveRoster)
 	rpc.Handle(cfg.Nodes, kindRooms, rs.serveRooms)
@@ -161,8 +163,9 @@ func (rs *Rooms) Join(ctx context.Context, seat *Seat, name string, j JoinReques
 	if err := seat.adapt(&j); err != nil {
 		return false, err
 	}
-	if j.Who.Restriction = rs.restrictionOf(name, j.Who); j.Who.Restriction != room.Unrestricted {
-		j.Muted = new(true) // for an owner node of an older release
+	j.Who.Restriction = rs.restrictionOf(name, j.Who)
+	if j.Who.Restriction != room.Unrestricted {
+		j.Muted = new(true)
 	}
 	m := seat.current()
 	if m != nil && m.room.name != name {

@@ -52,8 +52,8 @@ func play(t *testing.T, c testCluster, script roomsim.Script) {
 	}
 	sim.yield(func() { gossip.Meet(t, all...) })
 	var history strings.Builder
-	err := roomsim.Run(sim, script, func(format string, args ...any) { fmt.Fprintf(&history, format+"\n", args...) })
-	require.NoError(t, err, history.String())
+	result := roomsim.Run(sim, script, func(format string, args ...any) { fmt.Fprintf(&history, format+"\n", args...) })
+	require.NoError(t, result.Err, history.String())
 }
 
 // realCluster implements roomsim.Cluster.
@@ -166,7 +166,7 @@ func (c *realCluster) Pause(node int, d time.Duration) {
 func (c *realCluster) Drain(node int) {
 	rooms := c.nodes[node].rooms
 	rooms.nodes.SetDraining()
-	rooms.cfg.Tasks.Go(func() { task.Every(rooms.ctx, 50*time.Millisecond, func() { rooms.HandOver(rooms.ctx) }) })
+	rooms.cfg.Tasks.Go(func() { task.Every(rooms.ctx, 50*time.Millisecond, func() { rooms.HandOver(rooms.ctx, false) }) })
 	c.Sleep(0)
 }
 
@@ -205,7 +205,14 @@ func (c *realCluster) Inspect(node int) (n roomsim.Node) {
 	n.Epoch, n.Needed = claim.Epoch, rooms.NeedNode()
 	if r := rooms.find("tea"); r != nil {
 		n.Owns = r.isOwn()
-		r.read(func(state *replica.Replica) { n.Replica = state.Clone() })
+		r.read(func(state *replica.Replica) {
+			n.Replica = state.Clone()
+			for i, other := range c.nodes {
+				if r.relays.byNode[other.rooms.self] != nil {
+					n.Relays = append(n.Relays, i)
+				}
+			}
+		})
 	}
 	return n
 }

@@ -1,10 +1,9 @@
 package live
 
 import (
-	"maps"
-	"slices"
 	"time"
 
+	"hubbub/internal/task"
 	"hubbub/room/replica"
 )
 
@@ -27,7 +26,7 @@ func (r *liveRoom) watchStalls() {
 		return
 	}
 	r.stalls.armed = true
-	r.after(stallCheckInterval, func() {
+	r.after(task.UntilTick(stallCheckInterval), func() {
 		r.stalls.armed = false
 		if r.ended || r.rooms.ctx.Err() != nil || r.replica == nil {
 			return
@@ -47,18 +46,10 @@ func (r *liveRoom) watchStalls() {
 // stallChanges returns the corrections that the replica needs, by participant.
 func (r *liveRoom) stallChanges() (changes map[string]bool, hasMedia bool) {
 	changes = make(map[string]bool)
-	suspended := !r.replicatesStalls()
-	if suspended {
-		for _, p := range r.replica.Room().Participants() {
-			if p.Stalled && len(changes) < maxStalls {
-				changes[p.ID] = false
-			}
-		}
-	}
 	for id, m := range r.members {
 		hasMedia = hasMedia || m.peer != nil
 		p, here := r.replica.Room().Participant(id)
-		if here && !suspended && m.isStalled(p.Stalled) != p.Stalled && len(changes) < maxStalls {
+		if here && m.isStalled(p.Stalled) != p.Stalled && len(changes) < maxStalls {
 			changes[id] = !p.Stalled
 		}
 	}
@@ -74,14 +65,4 @@ func (m *member) isStalled(before bool) bool {
 		return before
 	}
 	return m.peer.Stalled()
-}
-
-// replicatesStalls reports whether all followers know stalls. An older one could become the owner, or take over a
-// participant, and would never end their stall.
-func (r *liveRoom) replicatesStalls() bool {
-	return !r.core().HasFollowerBefore(replica.Stall.Generation())
-}
-
-func beginsStall(c replica.Command) bool {
-	return c.Kind == replica.Stall && slices.Contains(slices.Collect(maps.Values(c.Stalls)), true)
 }

@@ -39,18 +39,3 @@ func TestStallStartsNoGracePeriodAndEndsWithTheMedia(t *testing.T) {
 			func() bool { return owner.FindUser("tea", "ben").ShownState() == room.Active })
 	})
 }
-
-func TestOlderFollowerEndsStalls(t *testing.T) {
-	inCluster(t, func(t *testing.T, c testCluster) {
-		nodes := c.start(t, "a", "b")
-		owner, follower := nodes[0], nodes[1]
-		openTea(t, "ana", nodes...)
-		enterTest(t, follower, "tea", "ben")
-		require.NoError(t, stall(t, owner, "ben"))
-
-		followAs(owner, replica.Stall.Generation()-1)
-		wait.Until(t, "the stall has ended", func() bool { return !owner.FindUser("tea", "ben").Stalled })
-		require.Error(t, stall(t, owner, "ben"))
-		require.Len(t, follower.participants("tea"), 2)
-	})
-}

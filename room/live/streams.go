@@ -74,7 +74,7 @@ func (rs *Rooms) serveFollower(stream *link.Stream) {
 	}
 	if claim, known := rs.nodes.Directory.Known(first.Hello.Room); known && claim.Owner == rs.self {
 		r, err := rs.open(first.Hello.Room, openingNode(stream.Peer()))
-		if err == nil && r.serve(stream, func(id replication.Stream) replication.Input {
+		if err == nil && r.serve(stream, func() {}, func(id replication.Stream) replication.Input {
 			return replication.Accepted{Stream: id, Peer: stream.Peer(), Hello: *first.Hello}
 		}) {
 			return
@@ -83,8 +83,8 @@ func (rs *Rooms) serveFollower(stream *link.Stream) {
 	writeFrame(replication.Frame{Refused: "this node does not own the room"}, stream)
 }
 
-// dial opens a stream to the owner node and serves it until it ends.
-func (r *liveRoom) dial(o replication.Open) {
+// dial opens a stream to the owner node and serves it until it ends. It calls answered at the first frame.
+func (r *liveRoom) dial(o replication.Open, answered func()) {
 	rs := r.rooms
 	ctx, cancel := context.WithTimeout(rs.ctx, attachTimeout)
 	stream, err := rs.nodes.Links.Open(ctx, o.Owner, kindRoom)
@@ -96,13 +96,16 @@ func (r *liveRoom) dial(o replication.Open) {
 	}
 	defer stream.Close()
 	defer context.AfterFunc(rs.ctx, stream.Close)()
-	r.serve(stream, func(id replication.Stream) replication.Input {
+	r.serve(stream, answered, func(id replication.Stream) replication.Input {
 		return replication.Opened{Attempt: o.Attempt, Stream: id}
 	})
 }
 
-// serve passes a stream's frames to the core until it ends. It returns false if the room had ended.
-func (r *liveRoom) serve(stream *link.Stream, begin func(replication.Stream) replication.Input) (served bool) {
+// serve passes a stream's frames to the core until it ends, and calls received for each. It returns false if the room
+// had ended.
+func (r *liveRoom) serve(
+	stream *link.Stream, received func(), begin func(replication.Stream) replication.Input,
+) (served bool) {
 	id := replication.Stream(r.rooms.routes.next())
 	defer r.do(func() {
 		delete(r.replication.streams, id)
@@ -119,6 +122,7 @@ func (r *liveRoom) serve(stream *link.Stream, begin func(replication.Stream) rep
 		if err != nil {
 			break
 		}
+		received()
 		if !r.rooms.cfg.Guard.Run(func() { r.do(func() { r.receive(id, frame) }) }) && frame.Command != nil {
 			refusal := replication.Reject{
 				Request: frame.Command.Request,
@@ -136,7 +140,7 @@ func (r *liveRoom) receive(id replication.Stream, frame roomFrame) {
 	case frame.Route != nil:
 		r.relays.openToOwner(stream.Peer(), uint32(id), *frame.Route)
 	case frame.Caption != nil:
-		r.relayCaption(*frame.Caption, stream.Peer())
+		r.features.received(frame, stream.Peer())
 	default:
 		r.step(replication.Received{Stream: id, Frame: frame.Frame})
 	}

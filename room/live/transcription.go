@@ -64,14 +64,15 @@ func (t *transcription) Send(c Caption) {
 	r := t.room
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.captioning.transcription == t {
-		r.relayCaption(c, r.rooms.self)
+	if r.features.captions.transcription == t {
+		r.features.captions.relay(c, r.rooms.self)
 	}
 }
 
 // syncTranscription opens or closes the speech tap to match the room's state. The room must be locked.
-func (r *liveRoom) syncTranscription() {
-	transcriber, running := r.rooms.cfg.Transcriber, r.captioning.transcription
+func (cs *captioning) syncTranscription() {
+	r := cs.room
+	transcriber, running := r.rooms.cfg.Transcriber, cs.transcription
 	if transcriber == nil {
 		return
 	}
@@ -79,12 +80,12 @@ func (r *liveRoom) syncTranscription() {
 	case wanted && running == nil:
 		t := &transcription{tap: r.router.SpeechTap(), room: r}
 		t.ctx, t.cancel = context.WithCancel(r.rooms.ctx)
-		r.captioning.transcription = t
+		cs.transcription = t
 		transcriber.Begin(t)
 	case !wanted && running != nil:
 		running.tap.Close()
 		running.cancel()
-		r.interruptUtterances()
-		r.captioning.transcription = nil
+		cs.interruptUtterances()
+		cs.transcription = nil
 	}
 }

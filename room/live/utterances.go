@@ -25,65 +25,66 @@ type utterance struct {
 func (u *utterance) isPending() bool { return u.Gap != nil }
 
 // trackUtterance remembers a caption, or returns false if it is a repetition.
-func (r *liveRoom) trackUtterance(c Caption, own bool) bool {
-	if known := r.captioning.utterances[c.Utterance]; known != nil {
+func (cs *captioning) trackUtterance(c Caption, own bool) bool {
+	if known := cs.utterances[c.Utterance]; known != nil {
 		resolves := known.isPending() && c.Gap == nil
 		if resolves {
 			known.Caption = c
 		}
 		return resolves
 	}
-	if r.captioning.utterances == nil {
-		r.captioning.utterances = make(map[string]*utterance)
+	if cs.utterances == nil {
+		cs.utterances = make(map[string]*utterance)
 	}
 	u := &utterance{Caption: c, own: own, seen: time.Now()}
-	r.captioning.utterances[c.Utterance] = u
-	u.timer = r.after(utteranceTTL, func() {
-		if r.captioning.utterances[u.Utterance] != u {
+	cs.utterances[c.Utterance] = u
+	u.timer = cs.room.after(utteranceTTL, func() {
+		if cs.utterances[u.Utterance] != u {
 			return
 		}
-		if r.forgetUtterance(u.Utterance); u.isPending() {
-			r.showCaption(Caption{Users: u.Users, Frame: u.Gap})
+		cs.forgetUtterance(u.Utterance)
+		if u.isPending() {
+			cs.show(Caption{Users: u.Users, Frame: u.Gap})
 		}
 	})
 	return true
 }
 
-func (r *liveRoom) forgetUtterance(id string) {
-	if u := r.captioning.utterances[id]; u != nil {
+func (cs *captioning) forgetUtterance(id string) {
+	if u := cs.utterances[id]; u != nil {
 		u.timer.Stop()
-		delete(r.captioning.utterances, id)
+		delete(cs.utterances, id)
 	}
 }
 
 // recentUtterances returns the remembered utterances, oldest first.
-func (r *liveRoom) recentUtterances() []*utterance {
-	return slices.SortedFunc(maps.Values(r.captioning.utterances), func(a, b *utterance) int {
+func (cs *captioning) recentUtterances() []*utterance {
+	return slices.SortedFunc(maps.Values(cs.utterances), func(a, b *utterance) int {
 		return cmp.Or(a.seen.Compare(b.seen), cmp.Compare(a.Utterance, b.Utterance))
 	})
 }
 
 // interruptUtterances resolves those that this node has stopped transcribing as gaps, on all nodes.
-func (r *liveRoom) interruptUtterances() {
-	for _, u := range r.recentUtterances() {
+func (cs *captioning) interruptUtterances() {
+	for _, u := range cs.recentUtterances() {
 		if u.own && u.isPending() {
-			r.relayCaption(Caption{Users: u.Users, Frame: u.Gap, Utterance: u.Utterance}, r.rooms.self)
+			cs.relay(Caption{Users: u.Users, Frame: u.Gap, Utterance: u.Utterance}, cs.room.rooms.self)
 		}
 	}
 }
 
 // endUtterances is for a room that ends on this node, while its streams to other nodes are still open.
-func (r *liveRoom) endUtterances() {
-	r.interruptUtterances()
-	for id := range r.captioning.utterances {
-		r.forgetUtterance(id)
+func (cs *captioning) endUtterances() {
+	cs.interruptUtterances()
+	for id := range cs.utterances {
+		cs.forgetUtterance(id)
 	}
 }
 
 // repeatUtterances sends the recent utterances on a new stream between the owner node and a follower, because either
 // may have missed some during a failover.
-func (r *liveRoom) repeatUtterances(to replication.Stream) {
-	for _, u := range r.recentUtterances() {
-		r.write(to, roomFrame{Caption: &u.Caption})
+func (cs *captioning) repeatUtterances(to replication.Stream) {
+	for _, u := range cs.recentUtterances() {
+		cs.room.write(to, roomFrame{Caption: &u.Caption})
 	}
 }

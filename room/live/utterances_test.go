@@ -40,7 +40,7 @@ func (c captionCluster) send(id, stage string) {
 		caption.Gap = json.RawMessage(`"caption ` + id + ` gap"`)
 	}
 	tea := c.speaker.find("tea")
-	tea.do(func() { tea.relayCaption(caption, c.speaker.self) })
+	tea.do(func() { tea.features.captions.relay(caption, c.speaker.self) })
 }
 
 func (c captionCluster) read() (captions []string) {
@@ -97,7 +97,7 @@ func TestReaderGetsNoWordsFromBeforeTheyJoined(t *testing.T) {
 		for i, spoken := range [][2]time.Time{{before, before}, {before, now}, {now, now}} {
 			id := strconv.Itoa(i)
 			tea.do(func() {
-				tea.relayCaption(Caption{
+				tea.features.captions.relay(Caption{
 					Utterance: id, Began: spoken[0], Ended: spoken[1],
 					Frame:  json.RawMessage(`"caption ` + id + ` text"`),
 					Missed: json.RawMessage(`"caption ` + id + ` gap"`),

@@ -8,7 +8,6 @@ import (
 	"context"
 	"encoding/json"
 	"log/slog"
-	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -64,10 +63,7 @@ type Config struct {
 	// VisitOwned calls visit, under the room lock, for each non-empty room that this node owns, with the IDs of its
 	// active speakers.
 	VisitOwned func(visit func(name string, model *room.Room, speaking []string))
-	// Count returns the participant counts of remotely owned rooms. It is the fallback for older releases without
-	// kindOccupancy.
-	Count func(context.Context) map[string]int
-	Log   *slog.Logger
+	Log        *slog.Logger
 }
 
 // Tracker caches the Occupancy of each room and refreshes it on demand. Changes are numbered, so that other nodes can
@@ -287,8 +283,7 @@ func (b *Tracker) pollRemote(ctx context.Context, age time.Duration) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, pollTimeout)
 	defer cancel()
-	responses := rpc.CallAll[response](ctx, b.cfg.Nodes, kindOccupancy, q)
-	for _, a := range responses {
+	for _, a := range rpc.CallAll[response](ctx, b.cfg.Nodes, kindOccupancy, q) {
 		known := alive[a.Boot]
 		if known == nil || a.Full {
 			known = &remoteState{rooms: make(map[string]*Occupancy)}
@@ -309,17 +304,4 @@ func (b *Tracker) pollRemote(ctx context.Context, age time.Duration) {
 		}
 	}
 	b.remote = alive
-	if len(responses) < len(others) {
-		b.remote = maps.Clone(alive)
-		b.remote[""] = b.count(ctx)
-	}
-}
-
-// count returns rooms with counts but no occupants, for nodes of older releases.
-func (b *Tracker) count(ctx context.Context) *remoteState {
-	counted := &remoteState{rooms: make(map[string]*Occupancy)}
-	for name, n := range b.cfg.Count(ctx) {
-		counted.rooms[name] = &Occupancy{Name: name, Participants: n}
-	}
-	return counted
 }

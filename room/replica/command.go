@@ -1,7 +1,6 @@
 package replica
 
 import (
-	"slices"
 	"time"
 
 	"hubbub/cluster/node"
@@ -28,7 +27,7 @@ type Command struct {
 	Keep       int                     `json:"keep,omitempty"`
 	Moderation *room.ModerationRequest `json:"order,omitempty"`
 	Lost       *node.Process           `json:"lost,omitempty"`
-	Diverged   *Diverged               `json:"remnant,omitempty"`
+	Adoption   *Adoption               `json:"remnant,omitempty"`
 	Settings   *Settings               `json:"settings,omitempty"`
 	// ClearChat, with Configure, drops the messages from before a room was promoted. Older releases keep them.
 	ClearChat bool               `json:"clearChat,omitempty"`
@@ -44,17 +43,18 @@ type Command struct {
 	Speech    room.Speech            `json:"speech,omitzero"`
 	KeyChange *room.KeyChangeRequest `json:"keyChange,omitempty"`
 	Stalls    map[string]bool        `json:"stalls,omitempty"` // by participant
-	// Reason is reported for a Leave. If it is empty, and on older releases, the reason is [room.Departed].
+	// Reason is reported for a Leave. If it is empty, the reason is [room.Departed].
 	Reason room.LeaveReason `json:"reason,omitempty"`
 	// Automatic marks the message of a bot. It does not affect the replica.
 	Automatic bool `json:"automatic,omitempty"`
 }
 
-// Settings is the part of Config that can change while the room is open. Older releases reject an entry with Settings
-// and get a snapshot instead.
+// Settings is the part of Config that can change while the room is open.
 type Settings struct {
 	Limit  int  `json:"limit"`
 	Guests bool `json:"guests"`
+	// Quality, unless nil, replaces Config.Quality. It needs node.GroupCalls.
+	Quality *int `json:"quality,omitempty"`
 }
 
 // JoinParams describes how a session joins.
@@ -80,7 +80,7 @@ type Position struct {
 	Epoch uint64 `json:"epoch"` // of the owner that wrote the last entry
 	Index uint64 `json:"index"` // of the last entry, counted from 1 over all epochs
 	// Writer is that owner's boot ID. Partitioned nodes can own the room in the same epoch, with different entries at
-	// the same index. Older releases omit it.
+	// the same index.
 	Writer string `json:"writer,omitempty"`
 }
 
@@ -95,44 +95,8 @@ type Entry struct {
 	Time    int64   `json:"time"`           // Unix milliseconds
 	Seed    []byte  `json:"seed,omitempty"` // 32 random bytes, for commands that generate IDs
 	Command Command `json:"command"`
-	// Silencing marks an entry that concerns a server mute or a restriction, which an older node would apply differently.
-	Silencing bool `json:"silencing,omitempty"`
-	// KeyChanged marks a merge into a room whose key has been changed, for the same reason.
-	KeyChanged bool `json:"keyChanged,omitempty"`
-	// SkipsTimedOut marks an entry that does not make a timed-out participant host. An older owner never sets it.
+	// SkipsTimedOut marks an entry that does not make a timed-out participant host. Nodes of v0.2.0 rely on it.
 	SkipsTimedOut bool `json:"skipsTimedOut,omitempty"`
-}
-
-// reachGeneration introduced room.ModerationRequest.Reach.
-const reachGeneration = 7
-
-// speechGeneration introduced room.Speech.
-const speechGeneration = 6
-
-// promotionGeneration introduced Entry.SkipsTimedOut.
-const promotionGeneration = 5
-
-// silencingGeneration introduced server mutes and restrictions.
-const silencingGeneration = 2
-
-// Generation returns the oldest generation that can apply the entry.
-func (e *Entry) Generation() int {
-	if m := e.Command.Moderation; m != nil && m.Reach > m.Rank {
-		return reachGeneration
-	}
-	if d := e.Command.Diverged; d != nil && !d.Rules.SpeechAt.IsZero() {
-		return speechGeneration
-	}
-	if e.SkipsTimedOut {
-		return max(promotionGeneration, e.Command.Kind.Generation())
-	}
-	if e.KeyChanged {
-		return ChangeKey.Generation()
-	}
-	if e.Silencing {
-		return max(silencingGeneration, e.Command.Kind.Generation())
-	}
-	return e.Command.Kind.Generation()
 }
 
 func (e *Entry) now() time.Time { return time.UnixMilli(e.Time) }
@@ -145,17 +109,12 @@ type Seat struct {
 	// Sources are the participant's tracks by kind ("microphone", "camera" and so on), in the order
 	// of its m-lines. Never modify the slice: snapshots share it.
 	Sources []string `json:"sources,omitempty"`
-	// Earlier lists the sessions that this one resumes, newest first. Earlier releases drop it. Never modify the slice.
+	// Earlier lists the sessions that this one resumes, newest first. Never modify the slice.
 	Earlier []string `json:"earlier,omitempty"`
 }
 
 // maxEarlier limits Seat.Earlier.
 const maxEarlier = 8
-
-func (s Seat) equal(other Seat) bool {
-	return s.Process == other.Process && s.Session == other.Session && s.Media == other.Media &&
-		slices.Equal(s.Sources, other.Sources)
-}
 
 // Outcome is the result of a command.
 type Outcome struct {
@@ -168,7 +127,7 @@ type Outcome struct {
 	// Vacated holds the seats that sessions lost, by participant. After a Join, the participant remains under another
 	// session.
 	Vacated map[string]Seat
-	// Messages holds the new messages of Chat, Announce and Adopt. For a duplicate nonce in Chat or Announce, Repeated
+	// Messages holds the new messages of Chat and Announce. For a duplicate nonce in Chat or Announce, Repeated
 	// is the original message.
 	Messages []room.Message
 	Repeated *room.Message

@@ -11,15 +11,6 @@ import (
 // execute applies an entry's command to the model and the seats.
 func (r *Replica) execute(e *Entry) (Outcome, error) {
 	r.model.SkipTimedOut(e.SkipsTimedOut)
-	o, err := r.executeCommand(e)
-	c := &e.Command
-	e.Silencing = e.Silencing || c.Kind == Restrict || o.Participant.Silenced() ||
-		c.Moderation != nil && (c.Moderation.Action == room.ServerMute || c.Moderation.Action == room.ServerUnmute) ||
-		c.Diverged != nil && len(c.Diverged.Rules.Mutes) > 0
-	return o, err
-}
-
-func (r *Replica) executeCommand(e *Entry) (Outcome, error) {
 	c := &e.Command
 	switch c.Kind {
 	case Join:
@@ -143,7 +134,11 @@ func (r *Replica) configure(e *Entry) Outcome {
 		r.model.TrimHistory(room.NoHistory)
 	}
 	r.cfg.Limit, r.cfg.Guests = s.Limit, s.Guests
-	return Outcome{Events: r.model.Configure(e.now(), s.Limit, s.Guests)}
+	if s.Quality != nil {
+		r.cfg.Quality = *s.Quality
+	}
+	limits := room.Limits{Participants: s.Limit, Quality: r.cfg.Quality}
+	return Outcome{Events: r.model.Configure(limits, s.Guests)}
 }
 
 func (r *Replica) record(e *Entry) (Outcome, error) {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"hubbub/cluster/node"
 	"hubbub/room"
 	"hubbub/room/replica"
 )
@@ -37,11 +38,9 @@ func (w *world) changeKey(t *testing.T, by, to string, recipients ...string) {
 	w.must(t, replica.Command{Kind: replica.ChangeKey, Session: by, Participant: author.ID, KeyChange: &q})
 }
 
-func (w *world) merge(t *testing.T, other *world, of int) replica.Outcome {
-	t.Helper()
-	diverged := other.DivergedFrom(process(of), w.Replica)
-	require.False(t, diverged.Empty(w.Room().Info().Version))
-	return w.must(t, replica.Command{Kind: replica.Adopt, Diverged: &diverged})
+func (w *world) merge(other *world) {
+	follows := func(node.Process) replica.Presence { return replica.Arriving }
+	w.Replica = replica.Restore(replica.Merge(w.Snapshot(), other.Snapshot(), 3, "merger", follows))
 }
 
 func (w *world) requireKey(t *testing.T, current, retired string, users ...string) {
@@ -61,16 +60,15 @@ func (w *world) requireKey(t *testing.T, current, retired string, users ...strin
 func TestMergeKeepsKeyChangeOfLosingSide(t *testing.T) {
 	sides := partitioned(t)
 	sides[1].changeKey(t, "ben", "B", "ana", "cleo")
-	o := sides[0].merge(t, sides[1], 1)
+	sides[0].merge(sides[1])
 	sides[0].requireKey(t, "B", "A", "ana", "ben", "cleo")
-	require.Equal(t, replica.ChangeKey.Generation(), o.Entry.Generation(), "an older node would merge differently")
 }
 
 func TestMergeDoesNotBringBackOldKey(t *testing.T) {
 	sides := partitioned(t)
 	sides[1].changeKey(t, "ben", "B", "ana", "cleo")
 	sides[1].must(t, replica.Command{Kind: replica.DisconnectNode, Lost: new(process(0))})
-	require.Len(t, sides[1].merge(t, sides[0], 0).Vacated, 1)
+	sides[1].merge(sides[0])
 	sides[1].requireKey(t, "B", "A", "ana", "ben", "cleo")
 	ana, _ := sides[1].BySession("ana")
 	require.Equal(t, room.Active, ana.State)
@@ -81,7 +79,7 @@ func TestMergeOfTwoKeyChangesEndsInOneKey(t *testing.T) {
 	sides := partitioned(t)
 	sides[0].changeKey(t, "ana", "B", "ben")
 	sides[1].changeKey(t, "ben", "C", "ana", "cleo")
-	sides[0].merge(t, sides[1], 1)
+	sides[0].merge(sides[1])
 	sides[0].requireKey(t, "B", "A", "ana", "ben")
 	sides[0].requireKey(t, "B", "C", "ana", "ben")
 }

@@ -26,7 +26,7 @@ const (
 	Trim           Kind = "forget"     // old messages and entries are evicted to save memory: Keep
 	Expire         Kind = "expire"     // the owner removes participants whose grace period has ended
 	DisconnectNode Kind = "lose"       // the owner disconnects all participants of a node: Lost
-	Adopt          Kind = "adopt"      // state from outside the log is added: Diverged
+	Adopt          Kind = "adopt"      // stored decisions are added: Adoption
 	Configure      Kind = "configure"  // the room's settings changed: Settings
 	Override       Kind = "rule"       // a moderation decision from outside the room: Override
 	SetQuality     Kind = "tune"       // the audio bitrate changed: Quality
@@ -48,72 +48,61 @@ const (
 	Stall Kind = "stall" // the media packets of participants have stopped or resumed: Stalls
 )
 
-// Generation is the version of the command set. An older node would reject an entry of an unknown kind, so it is sent a
-// snapshot instead.
-const Generation = 8
-
-// mergeRule says what becomes of a command that only one side of a network partition has applied.
-type mergeRule int
+// durability says whether a command waits for a second node even if the room has none yet.
+type durability bool
 
 const (
-	// lastWriter keeps the later write of each field.
-	lastWriter mergeRule = iota + 1
-	// restrictionWins is like lastWriter, but only a command that lifts a restriction replaces it.
-	restrictionWins
-	// appended keeps the messages of both sides.
-	appended
-	// dropped is for state that a node compares with its own after each merge, and submits again.
-	dropped
+	// durable is for restrictions and messages, which a merge must never lose.
+	durable durability = true
+	// transient is for what a later write replaces, or what a node submits again after each merge.
+	transient durability = false
 )
 
-// declaration is what each kind must state before a replica accepts it.
+// declaration is what each kind must state before a replica accepts it. [Merge] does not read it: it joins two states
+// field by field, by the stamps that writes has left.
 type declaration struct {
-	generation int // that introduced it
-	rule       mergeRule
+	durability durability
 	// writes stamps what the command has set, even to the same value. It is nil if the model has its own order.
 	writes func(w writer, c *Command, o *Outcome)
 }
 
 var kinds = map[Kind]declaration{
-	Join:           {0, lastWriter, writer.join},
-	Leave:          {0, lastWriter, nil},
-	Disconnect:     {0, lastWriter, writer.connection},
-	Return:         {0, lastWriter, writer.connection},
-	Renew:          {0, lastWriter, writer.connection},
-	Publish:        {0, lastWriter, writer.connection},
-	Update:         {0, lastWriter, writer.update},
-	SetQuality:     {1, lastWriter, sets(qualityKey)},
-	SetSpeech:      {speechGeneration, lastWriter, sets(speechKey)},
-	Record:         {1, lastWriter, nil},
-	RotateKeys:     {2, lastWriter, nil},
-	Moderate:       {0, restrictionWins, writer.moderate},
-	Override:       {0, restrictionWins, writer.override},
-	Adopt:          {0, restrictionWins, nil},
-	Restrict:       {0, restrictionWins, writer.restrict},
-	StopRecording:  {1, restrictionWins, writer.stopRecording},
-	Broadcast:      {2, restrictionWins, writer.broadcast},
-	ChangeKey:      {4, restrictionWins, nil},
-	Chat:           {0, appended, nil},
-	Announce:       {1, appended, nil},
-	Trim:           {0, dropped, nil},
-	Expire:         {0, dropped, nil},
-	DisconnectNode: {0, dropped, sets(severedKey)},
-	Configure:      {0, dropped, nil},
-	Captions:       {3, dropped, nil},
-	Stall:          {7, dropped, nil},
+	Join:           {transient, writer.join},
+	Leave:          {transient, nil},
+	Disconnect:     {transient, writer.connection},
+	Return:         {transient, writer.connection},
+	Renew:          {transient, writer.connection},
+	Publish:        {transient, writer.connection},
+	Update:         {transient, writer.update},
+	SetQuality:     {transient, sets(qualityKey)},
+	SetSpeech:      {transient, sets(speechKey)},
+	Record:         {transient, nil},
+	RotateKeys:     {transient, nil},
+	Moderate:       {durable, writer.moderate},
+	Override:       {durable, writer.override},
+	Adopt:          {durable, nil},
+	Restrict:       {durable, writer.restrict},
+	StopRecording:  {durable, writer.stopRecording},
+	Broadcast:      {durable, writer.broadcast},
+	ChangeKey:      {durable, nil},
+	Chat:           {durable, nil},
+	Announce:       {durable, nil},
+	Trim:           {transient, nil},
+	Expire:         {transient, nil},
+	DisconnectNode: {transient, sets(severedKey)},
+	Configure:      {transient, nil},
+	Captions:       {transient, nil},
+	Stall:          {transient, nil},
 }
 
 // Kinds returns all kinds, sorted.
 func Kinds() []Kind { return slices.Sorted(maps.Keys(kinds)) }
 
-// Generation returns the generation that introduced the kind.
-func (k Kind) Generation() int { return kinds[k].generation }
-
 // IsDurable reports whether a command of the kind waits for a second node even if the room has none yet.
-func (k Kind) IsDurable() bool { return kinds[k].rule == restrictionWins || kinds[k].rule == appended }
+func (k Kind) IsDurable() bool { return kinds[k].durability == durable }
 
 // NeedsSeed reports whether a command of the kind generates IDs.
-func (k Kind) NeedsSeed() bool { return k == Join || k == Chat || k == Announce || k == Adopt }
+func (k Kind) NeedsSeed() bool { return k == Join || k == Chat || k == Announce }
 
 func sets(key string) func(writer, *Command, *Outcome) {
 	return func(w writer, _ *Command, _ *Outcome) { w.room(key) }

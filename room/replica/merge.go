@@ -21,8 +21,8 @@ const (
 	Contained          // it is the owner, or the owner has its state
 )
 
-// Merge returns the state of a room whose two replicas have diverged, as if one had applied the commands of both by the
-// rules of their kinds. own is the owner's. Merging a state that own already contains changes only the version and the
+// Merge returns the state of a room whose two replicas have diverged, as if one had applied the commands of both in the
+// order of their stamps, with restrictions winning. own is the owner's. Merging a state that own already contains changes only the version and the
 // position, so a merge can be repeated.
 //
 // If the two were opened separately, the older room prevails: see subordinate.

@@ -36,16 +36,7 @@ func TestTimedOutUserDoesNotBecomeHost(t *testing.T) {
 	ada, cy := join("ada", room.Unrestricted), join("cy", room.InTimeout)
 	submit(replica.Command{Kind: replica.Leave, Session: "ada", Participant: ada.ID})
 	require.Equal(t, room.Speaker, roleOfCy(owner))
-	require.Zero(t, log[0].Generation())
-	require.Greater(t, log[2].Generation(), replica.ChangeKey.Generation(), "an older node needs a snapshot")
-
-	ofOlderOwner := create()
-	for _, e := range log {
-		e.SkipsTimedOut = false
-		_, err := ofOlderOwner.Apply(e)
-		require.NoError(t, err)
-	}
-	require.Equal(t, room.Host, roleOfCy(ofOlderOwner), "a follower must match its owner")
+	require.True(t, log[2].SkipsTimedOut, "a follower of v0.2.0 needs that to match its owner")
 
 	submit(replica.Command{Kind: replica.Restrict, Session: "cy", Participant: cy.ID})
 	require.Equal(t, room.Host, roleOfCy(owner))

@@ -78,6 +78,9 @@ func (r *Replica) modelConfig() room.Config {
 // Settings returns the room's present settings.
 func (r *Replica) Settings() Settings { return Settings{Limit: r.cfg.Limit, Guests: r.cfg.Guests} }
 
+// QualityLimit returns the present Config.Quality.
+func (r *Replica) QualityLimit() int { return r.cfg.Quality }
+
 // Room returns the model. Do not modify it.
 func (r *Replica) Room() *room.Room { return r.model }
 
@@ -109,7 +112,6 @@ func (r *Replica) BySession(session string) (room.Participant, bool) {
 // Sequence applies a command and appends it to the log. Only the owner may call it, with its boot ID as writer and a
 // fresh random seed. On error nothing changes.
 func (r *Replica) Sequence(epoch uint64, writer string, now time.Time, seed [32]byte, c Command) (Outcome, error) {
-	// Apply cannot check this, because the snapshots of earlier releases omit Seat.Earlier.
 	if c.Kind == Join && r.isSuperseded(&c) {
 		return Outcome{}, ErrSuperseded
 	}

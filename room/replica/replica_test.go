@@ -238,8 +238,7 @@ func TestPartitionsMerge(t *testing.T) {
 		versions := max(left.Room().Info().Version, right.Room().Info().Version)
 
 		right.now = right.now.Add(100 * time.Second) // whichever clock is ahead
-		diverged := left.DivergedFrom(process(0), right.Replica)
-		right.must(t, replica.Command{Kind: replica.Adopt, From: process(0), Diverged: &diverged})
+		right.merge(left)
 		for _, user := range users {
 			p, ok := right.Room().ByUser(user)
 			require.True(t, ok && p.ID == ids[user] && p.State == room.Active, "%s is %+v, was %s", user, p, ids[user])

@@ -44,12 +44,6 @@ func (e *Entry) size() int {
 			n += len(name) + len(value)
 		}
 	}
-	if diverged := e.Command.Diverged; diverged != nil {
-		n += 512 * len(diverged.Members)
-		for i := range diverged.Messages {
-			n += 256 + len(diverged.Messages[i].Message.Text)
-		}
-	}
 	return n
 }
 

@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"iter"
 	"maps"
 	"slices"
 	"time"
@@ -20,8 +21,8 @@ func stampOf(t time.Time) Stamp {
 }
 
 // Stamps is the log, compacted to the time of the last write of each field; the model has the values. Its size does not
-// depend on how long replicas were apart. Only [Merge] reads it, so replicas need not agree on it, and the snapshots of
-// earlier releases have none. It is sent between nodes as JSON.
+// depend on how long replicas were apart. Only [Merge] reads it, so replicas need not agree on it. It is
+// sent between nodes as JSON.
 type Stamps struct {
 	Clock Stamp
 	Users map[string]Trail
@@ -87,15 +88,15 @@ func (d *Departure) Expels(sessions ...string) bool {
 		slices.Contains(sessions, d.Seat.Session)
 }
 
-// maxTombstones limits both the departures and Stamps.Room. Beyond it, the older half is forgotten.
-const maxTombstones = 512
+// MaxTombstones limits both the departures and Stamps.Room. Beyond it, the older half is forgotten.
+const MaxTombstones = 512
 
 func (s Stamps) clone() Stamps {
 	return Stamps{Clock: s.Clock, Users: maps.Clone(s.Users), Room: maps.Clone(s.Room)}
 }
 
 func (s *Stamps) trim(seated int) {
-	if len(s.Users)-seated > maxTombstones {
+	if len(s.Users)-seated > MaxTombstones {
 		var times []Stamp
 		for _, t := range s.Users {
 			if t.Gone != nil {
@@ -105,7 +106,7 @@ func (s *Stamps) trim(seated int) {
 		limit := median(times)
 		maps.DeleteFunc(s.Users, func(_ string, t Trail) bool { return t.Gone != nil && t.Gone.At <= limit })
 	}
-	if len(s.Room) > maxTombstones {
+	if len(s.Room) > MaxTombstones {
 		limit := median(slices.Collect(maps.Values(s.Room)))
 		maps.DeleteFunc(s.Room, func(_ string, at Stamp) bool { return at <= limit })
 	}
@@ -186,6 +187,9 @@ func (r *Replica) DepartureOf(user string) *Departure {
 	}
 	return r.stamps.Users[user].Gone
 }
+
+// KnownUsers yields the users who are in the room, and those whose departure is known.
+func (r *Replica) KnownUsers() iter.Seq[string] { return maps.Keys(r.stamps.Users) }
 
 // SeveredAt returns when the room last lost a node with a replica.
 func (r *Replica) SeveredAt() time.Time { return time.UnixMicro(int64(r.stamps.Room[severedKey])) }

@@ -4,6 +4,8 @@
 // It is not a consensus protocol, because both sides of a partition keep talking. Safety rests on two rules: a replica
 // is given up only for one that contains it, and two that have diverged are joined by [replica.Merge].
 //
+// A node is always in one [Role].
+//
 // Owner: the node with the room's claim sequences all commands. It delivers an entry to its own participants once a
 // follower has it. After 250 ms it does so anyway, and marks the outcome as unsaved.
 //
@@ -66,12 +68,13 @@ type Core struct {
 	pending map[uint64]*replica.Command // local commands without an outcome, by request
 	outcome replica.Outcome             // of the Committed being emitted
 
-	leader   *leader   // non-nil while this node sequences
-	upstream *upstream // non-nil while it has a stream to the owner
+	role     Role
+	leader   *leader   // while TakingOver, Leading, HandingOver or Detached
+	upstream *upstream // while Attaching or Following
 	search   search
 	waiting  []Accepted // followers that arrived before this node has accepted its claim
 
-	inUse, draining, ended bool
+	inUse, draining bool
 	// spare means that the replica has only what it got from an owner, and none of this node's participants.
 	spare     bool
 	corrupt   bool      // the replica has failed to apply an entry
@@ -87,6 +90,7 @@ func New(now time.Time, cfg Config) *Core {
 	c.search.since = now
 	if cfg.Cluster == nil {
 		c.replica = cfg.Open(now)
+		c.role = Leading
 		c.leader = &leader{Core: c, claim: ownership.Claim{Epoch: 1}, latest: c.replica}
 	}
 	return c
@@ -95,12 +99,12 @@ func New(now time.Time, cfg Config) *Core {
 // Step handles an input. Afterwards, the caller steps a Tick at Deadline.
 func (c *Core) Step(now time.Time, in Input) {
 	c.now = now
-	if !c.ended {
+	if c.role != Finished {
 		in.apply(c)
 	}
 	for again := true; again; {
 		c.deadline = time.Time{}
-		again = !c.ended && c.advance()
+		again = c.role != Finished && c.advance()
 	}
 }
 
@@ -134,9 +138,9 @@ func (c *Core) submit(command *replica.Command) {
 	}
 	c.pending[command.Request] = command
 	switch {
-	case c.leader != nil && c.leader.isSequencing():
+	case c.role.sequences():
 		c.leader.sequenceOwn(command)
-	case c.upstream != nil && c.upstream.welcomed:
+	case c.role == Following:
 		c.sendStatus()
 		c.send(c.upstream.stream, Frame{Command: command})
 	}
@@ -164,19 +168,20 @@ func (c *Core) deliver(o *replica.Outcome) {
 	c.unsaved = c.unsaved || o.Unsaved && o.Entry.Command.Kind.IsDurable()
 	c.outcome = *o
 	lost := o.Entry.Command.Lost
-	if c.cfg.Emit(Committed{&c.outcome}); lost != nil && *lost == c.cfg.Self {
+	c.cfg.Emit(Committed{&c.outcome})
+	if lost != nil && *lost == c.cfg.Self {
 		c.cfg.Emit(Synced{}) // this node's participants are still connected
 	}
 }
 
 // install replaces the replica.
-func (c *Core) install(next *replica.Replica, merged bool) {
+func (c *Core) install(next *replica.Replica) {
 	before := c.replica
 	if before != nil && !before.Room().Info().CreatedAt.Equal(next.Room().Info().CreatedAt) {
 		c.leaveRemnant(false)
 	}
 	c.replica, c.corrupt = next, false
-	c.cfg.Emit(Installed{Before: before, Merged: merged})
+	c.cfg.Emit(Installed{Before: before})
 }
 
 // RemnantTTL is how long after losing a node a room's last state is kept for it.
@@ -198,16 +203,14 @@ func (c *Core) endIfUnused() bool {
 	if c.isBusy() || len(c.waiting) > 0 || !c.due(c.wakeUntil) {
 		return false
 	}
-	switch u := c.upstream; {
-	case u != nil && u.welcomed:
-		if u.generation >= mergingGeneration {
-			return false
-		}
+	switch {
+	case c.role == Following:
+		return false
 	case c.replica == nil:
 		if !c.due(c.holdUntil) {
 			return false
 		}
-	case u != nil:
+	case c.role == Attaching:
 		return false
 	case c.isStale():
 		c.leaveRemnant(false)
@@ -221,7 +224,7 @@ func (c *Core) endIfUnused() bool {
 }
 
 func (c *Core) end() {
-	c.ended = true
+	c.become(Finished, Unused, node.Process{})
 	c.cfg.Emit(Ended{})
 }
 
@@ -243,11 +246,14 @@ func (c *Core) Deadline() time.Time { return c.deadline }
 func (c *Core) Replica() *replica.Replica { return c.replica }
 
 // Owns reports whether this node sequences under the room's claim.
-func (c *Core) Owns() bool { return c.leader != nil && !c.leader.isDetached() }
+func (c *Core) Owns() bool { return c.role.hasClaim() }
+
+// OwnedLast is like Owns, but stays true once the room has ended on its owner.
+func (c *Core) OwnedLast() bool { return c.Owns() || c.role == Finished && c.leader != nil }
 
 // Latest returns the state with all uncommitted entries. It is nil unless this node accepts commands now.
 func (c *Core) Latest() *replica.Replica {
-	if c.leader == nil || !c.leader.isSequencing() {
+	if !c.role.sequences() {
 		return nil
 	}
 	return c.leader.latest
@@ -255,17 +261,17 @@ func (c *Core) Latest() *replica.Replica {
 
 // Owner returns the node that takes this node's commands, if there is one now.
 func (c *Core) Owner() (node.Process, bool) {
-	if u := c.upstream; u != nil && u.welcomed {
-		return u.claim.Owner, true
+	if c.role == Following {
+		return c.upstream.claim.Owner, true
 	}
-	return c.cfg.Self, c.leader != nil && c.leader.takeover == nil
+	return c.cfg.Self, c.role.sequences() || c.role == HandingOver
 }
 
 // Peers yields the owner or the followers, once they are in step.
 func (c *Core) Peers() iter.Seq2[node.Process, Stream] {
 	return func(yield func(node.Process, Stream) bool) {
-		if u := c.upstream; u != nil && u.welcomed {
-			yield(u.claim.Owner, u.stream)
+		if c.role == Following {
+			yield(c.upstream.claim.Owner, c.upstream.stream)
 		} else if c.leader != nil {
 			for _, f := range c.leader.followers {
 				if f.welcomed && !yield(f.Peer, f.Stream) {
@@ -276,17 +282,11 @@ func (c *Core) Peers() iter.Seq2[node.Process, Stream] {
 	}
 }
 
-// HasFollowerBefore reports whether a follower's [replica.Generation] is older.
-func (c *Core) HasFollowerBefore(generation int) bool {
-	return c.leader != nil &&
-		slices.ContainsFunc(c.leader.followers, func(f *follower) bool { return f.Hello.Generation < generation })
-}
-
 // IsStandby reports whether the node has the room only for the sake of other nodes.
 func (c *Core) IsStandby() bool { return !c.isBusy() && c.leader == nil }
 
 // IsHandingOver reports whether the owner is paused for a handover.
-func (c *Core) IsHandingOver() bool { return c.leader != nil && c.leader.handover != nil }
+func (c *Core) IsHandingOver() bool { return c.role == HandingOver }
 
 // IsOnlyCopy reports whether the replica has a durable entry that no other node has confirmed.
 func (c *Core) IsOnlyCopy() bool { return c.unsaved }

@@ -50,7 +50,8 @@ func (c *Core) accept(in Accepted) {
 	c.checkClaim()
 	if l := c.leader; c.Owns() {
 		if before := l.followerOf(in.Peer); before != nil {
-			if l.remove(before); in.Hello.Idle {
+			l.remove(before)
+			if in.Hello.Idle {
 				c.cfg.Emit(CloseRelay{in.Peer})
 			}
 		}
@@ -77,12 +78,12 @@ func (l *leader) lose(f *follower) {
 	l.remove(f)
 	l.cfg.Emit(CloseRelay{f.Peer})
 	l.standby.fail(f.Peer)
-	if t := l.takeover; t != nil {
+	if t := &l.takeover; l.role == TakingOver {
 		t.awaited = slices.DeleteFunc(t.awaited, func(p node.Process) bool { return p == f.Peer })
 	} else {
 		l.noteAbsent()
 	}
-	if f.Hello.Generation >= mergingGeneration && (f.welcomed || f.Hello.Position.Index > 0) { // others just close
+	if f.welcomed || f.Hello.Position.Index > 0 { // others just close
 		l.miss(f.Peer)
 	}
 }
@@ -108,7 +109,7 @@ func (l *leader) receive(f *follower, frame *Frame) {
 
 // fastForward applies the entries of the previous owner that only a follower had, if they still continue the log.
 func (l *leader) fastForward(entries []replica.Entry) bool {
-	if l.takeover == nil || len(entries) == 0 || entries[0].Index != l.latest.Position().Index+1 {
+	if l.role != TakingOver || len(entries) == 0 || entries[0].Index != l.latest.Position().Index+1 {
 		return false
 	}
 	for _, e := range entries {
@@ -125,7 +126,7 @@ func (l *leader) fastForward(entries []replica.Entry) bool {
 // entry; the follower resubmits it there.
 func (l *leader) sequenceFor(f *follower, command replica.Command) {
 	switch {
-	case l.handover == nil:
+	case l.role != HandingOver:
 		if err := l.sequence(command); err != nil {
 			l.send(f.Stream, Frame{Reject: &Reject{Request: command.Request, Error: l.cfg.EncodeError(err)}})
 		}
@@ -142,10 +143,10 @@ func (l *leader) advanceFollowers() (changed bool) {
 		if !f.contained && l.absorb(f) {
 			changed = true
 		}
-		if f.contained && !f.welcomed && l.takeover == nil {
+		if f.contained && !f.welcomed && l.role != TakingOver {
 			f.welcomed, changed = true, true
 			l.standby.succeed(f.Peer)
-			l.send(f.Stream, Frame{Welcome: catchUpFrom(l.latest, f.Hello.Position, f.Hello.Generation)})
+			l.send(f.Stream, Frame{Welcome: catchUpFrom(l.latest, f.Hello.Position)})
 			l.cfg.Emit(Welcomed{f.Peer, f.Stream})
 		}
 		// A diverged side may have participants who must not hear this one, so media waits for the merge.
@@ -173,12 +174,12 @@ func (l *leader) absorb(f *follower) (changed bool) {
 	switch {
 	case at.Index == 0 || inLog || obsolete:
 		f.contained, f.offered = true, nil
-	case f.asked || l.handover != nil:
+	case f.asked || l.role == HandingOver:
 		return false
 	case f.offered != nil:
-		l.merge(*f.offered, f.remnants...)
+		l.merge(f.Peer, *f.offered, f.remnants...)
 		f.contained, f.remnants = true, nil
-	case l.takeover != nil && l.latest != nil && !f.wantsAll:
+	case l.role == TakingOver && l.latest != nil && !f.wantsAll:
 		f.asked = true
 		l.send(f.Stream, Frame{Want: new(l.latest.Position())})
 	default:

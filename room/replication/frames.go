@@ -2,15 +2,15 @@ package replication
 
 import (
 	"encoding/json"
-	"slices"
 
 	"hubbub/cluster/node"
 	"hubbub/cluster/ownership"
 	"hubbub/room/replica"
 )
 
-// mergingGeneration is the [replica.Generation] that came with [node.Merging].
-const mergingGeneration = 8
+// generation is sent for nodes of v0.2.0, which merge differently unless it is 8. It never changes: a new command kind
+// needs a [node.Capability] instead.
+const generation = 8
 
 // Frame is a frame on the stream between a follower and the owner node, as JSON. One field is set.
 //
@@ -45,7 +45,7 @@ type Hello struct {
 	Epoch    uint64           `json:"epoch"` // of the claim that led to the owner
 	Position replica.Position `json:"position"`
 	Route    uint32           `json:"route"` // the follower's media route
-	// Generation is the [replica.Generation] of the follower.
+	// Generation is always generation.
 	Generation int `json:"generation,omitempty"`
 	// Spare is when the follower's room was created, in Unix milliseconds, if its replica is only a standby's.
 	Spare int64 `json:"spare,omitempty"`
@@ -70,7 +70,7 @@ type CatchUp struct {
 	Snapshot *replica.Snapshot `json:"snapshot,omitempty"`
 	// Remnants come with a follower's snapshot. One may be the end of the room that the owner continues.
 	Remnants []replica.Snapshot `json:"remnants,omitempty"`
-	// Generation is the sender's. Releases before mergingGeneration omit it.
+	// Generation is always generation.
 	Generation int `json:"generation,omitempty"`
 }
 
@@ -80,11 +80,10 @@ type Reject struct {
 	Error   json.RawMessage `json:"error"` // from Config.EncodeError
 }
 
-// catchUpFrom returns what a replica at the given position and [replica.Generation] needs to match r.
-func catchUpFrom(r *replica.Replica, at replica.Position, generation int) *CatchUp {
-	isUnknown := func(e replica.Entry) bool { return e.Generation() > generation }
-	if entries, ok := r.Since(at); ok && at.Index > 0 && !slices.ContainsFunc(entries, isUnknown) {
-		return &CatchUp{Entries: entries, Generation: replica.Generation}
+// catchUpFrom returns what a replica at the given position needs to match r.
+func catchUpFrom(r *replica.Replica, at replica.Position) *CatchUp {
+	if entries, ok := r.Since(at); ok && at.Index > 0 {
+		return &CatchUp{Entries: entries, Generation: generation}
 	}
-	return &CatchUp{Snapshot: new(r.Snapshot()), Generation: replica.Generation}
+	return &CatchUp{Snapshot: new(r.Snapshot()), Generation: generation}
 }

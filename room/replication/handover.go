@@ -28,22 +28,23 @@ type handover struct {
 }
 
 // handOver starts a handover, unless to is nil or the owner is paused.
-func (l *leader) handOver(to *follower) bool {
-	if to == nil || !l.isSequencing() {
+func (l *leader) handOver(to *follower, cause Cause) bool {
+	if to == nil || l.role != Leading {
 		return false
 	}
-	l.handover, l.since = &handover{to: to, until: l.now.Add(handoverTimeout)}, l.now
+	l.handover, l.since = handover{to: to, until: l.now.Add(handoverTimeout)}, l.now
+	l.become(HandingOver, cause, to.Peer)
 	return true
 }
 
 // advanceHandover offers the claim once the successor has the whole log. It might reuse the numbers of entries that it
 // lacks.
 func (l *leader) advanceHandover() bool {
-	switch h := l.handover; {
+	switch h := &l.handover; {
 	case h.offered:
 		return false
 	case l.followerOf(h.to.Peer) != h.to || l.due(h.until):
-		l.resume()
+		l.resume(HandoverFailed)
 	case h.to.acked < l.latest.Position().Index:
 		return false
 	case !h.marked && (len(l.absent) > 0 || len(l.followers) > 1):
@@ -57,10 +58,13 @@ func (l *leader) advanceHandover() bool {
 	return true
 }
 
+// isSettled reports whether a follower is in step, and intends to stay.
+func (f *follower) isSettled() bool { return f.welcomed && !f.status.Leaving }
+
 // successor returns the follower that stays and has the most participants, or nil. The standby gets the room only once
 // this node's participants have left, since they may yet move to another node.
 func (l *leader) successor() (next *follower) {
-	if !l.isSequencing() || len(l.followers) == 0 {
+	if len(l.followers) == 0 {
 		return nil
 	}
 	participants := make(map[node.Process]int)
@@ -70,8 +74,9 @@ func (l *leader) successor() (next *follower) {
 	others := l.cfg.Cluster.Others()
 	for _, f := range l.followers {
 		stays := slices.ContainsFunc(others, func(n node.Member) bool { return n.Process == f.Peer && !n.Draining })
-		if stays && f.welcomed && !f.status.Leaving && !(f.status.Idle && l.hasConnected()) &&
-			(next == nil || participants[f.Peer] > participants[next.Peer]) {
+		isTooEarly := f.status.Idle && l.hasConnected()
+		isBest := next == nil || participants[f.Peer] > participants[next.Peer]
+		if stays && f.isSettled() && !isTooEarly && isBest {
 			next = f
 		}
 	}
@@ -93,8 +98,8 @@ func (l *leader) bridgeTo() *follower {
 		isBeyond := func(other *follower) bool {
 			return other != f && !other.status.Idle && !slices.Contains(b.Reaches, other.Peer)
 		}
-		return b != nil && f.welcomed && !f.status.Leaving && l.followerOf(b.For) == nil && l.find(isBeyond) == nil &&
-			l.due(l.since.Add(minTenure))
+		servesMore := b != nil && l.followerOf(b.For) == nil && l.find(isBeyond) == nil
+		return servesMore && f.isSettled() && l.due(l.since.Add(minTenure))
 	})
 }
 
@@ -120,8 +125,9 @@ func (c *Core) checkClaim() {
 		}
 		l.stop()
 		c.search.restart(c.now)
-		if l.handover == nil {
+		if c.role != HandingOver {
 			c.search.displace(c.now)
 		}
+		c.become(Seeking, Displaced, last.Owner)
 	}
 }

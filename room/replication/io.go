@@ -73,6 +73,7 @@ type (
 	Surveyed struct {
 		Attempt         int
 		Holders, Silent []node.Process
+		Busy            bool // a silent node is only slow, and will respond to a later survey
 	}
 	// Offered completes Offer. The Cluster has the resulting claim.
 	Offered struct{}
@@ -90,8 +91,9 @@ func (in Opened) apply(c *Core)   { c.opened(in) }
 func (in Surveyed) apply(c *Core) { c.surveyed(in) }
 
 func (Drain) apply(c *Core) {
-	if c.draining = true; c.Owns() {
-		c.leader.handOver(c.leader.successor())
+	c.draining = true
+	if c.role == Leading {
+		c.leader.handOver(c.leader.successor(), Draining)
 	}
 }
 
@@ -100,7 +102,7 @@ func (in Received) apply(c *Core) {
 		c.receive(&in.Frame)
 	} else if f := c.leader.followerOn(in.Stream); f != nil {
 		c.leader.receive(f, &in.Frame)
-	} else if l := c.leader; l != nil && l.takeover == nil && in.Frame.Dismissed {
+	} else if l := c.leader; l != nil && c.role != TakingOver && in.Frame.Dismissed {
 		l.forgive(func(a absence) bool { return a.dismissed == in.Stream })
 		l.noteAbsent()
 	}
@@ -116,15 +118,16 @@ func (in Closed) apply(c *Core) {
 }
 
 func (in Recovered) apply(c *Core) {
-	if latest := c.Latest(); c.Owns() && latest != nil && latest.Continues(in.State.Lineage()) {
-		c.leader.merge(in.State)
+	if c.role == Leading && c.leader.latest.Continues(in.State.Lineage()) {
+		c.leader.merge(node.Process{}, in.State)
 		*in.Merged = c.leader.latest.Room().Len() > 0
 	}
 }
 
 func (Offered) apply(c *Core) {
-	if c.checkClaim(); c.IsHandingOver() && c.leader.handover.offered {
-		c.leader.resume()
+	c.checkClaim()
+	if c.role == HandingOver && c.leader.handover.offered {
+		c.leader.resume(HandoverFailed)
 	}
 }
 
@@ -173,6 +176,18 @@ type (
 	CloseRelay struct{ Peer node.Process }
 )
 
+// Outputs for the log.
+type (
+	// RoleChanged reports a new role. Peer is the node that Cause names, or zero.
+	RoleChanged struct {
+		From, To Role
+		Cause    Cause
+		Peer     node.Process
+	}
+	// Merged reports that the owner has joined a follower's state with the room's, or a Remnant if Peer is zero.
+	Merged struct{ Peer node.Process }
+)
+
 // Outputs for this node's participants.
 type (
 	// Committed is the outcome of an entry. It is valid during Emit.
@@ -183,12 +198,8 @@ type (
 		Err     error
 		Encoded []byte
 	}
-	// Installed reports that the replica was replaced. Before may be nil. If Merged, the new one accounts for all of
-	// Before; otherwise it comes from a node of another release.
-	Installed struct {
-		Before *replica.Replica
-		Merged bool
-	}
+	// Installed reports that the replica was replaced. The new one accounts for all of Before, which may be nil.
+	Installed struct{ Before *replica.Replica }
 	// Synced reports that commands are accepted again, by a new owner or after a pause. The node corrects what the room
 	// says about its participants.
 	Synced struct{}

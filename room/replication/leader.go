@@ -42,8 +42,8 @@ type leader struct {
 	followers   []*follower
 	absent      []absence
 	standby     standbySearch
-	takeover    *takeover
-	handover    *handover
+	takeover    takeover // while TakingOver
+	handover    handover // while HandingOver
 	// blind means that the previous owner has not ended the room, so a standby may have its state.
 	blind bool
 }
@@ -64,16 +64,33 @@ type absence struct {
 	dismissed Stream
 }
 
-// lead makes this node the owner, or detaches it if the claim is zero.
-func (c *Core) lead(claim ownership.Claim, lost node.Process, blind bool) {
+// takeOver makes this node the owner. lost is the previous one, unless that has given the room up.
+func (c *Core) takeOver(claim ownership.Claim, lost node.Process, blind bool) {
+	l := c.lead(lost)
+	l.claim, l.blind, l.takeover = claim, blind, takeover{until: c.now.Add(takeoverTimeout)}
+	if lost.Name == "" {
+		c.become(TakingOver, Claimed, lost)
+	} else {
+		c.become(TakingOver, OwnerLost, lost)
+	}
+	switch {
+	case l.latest != nil:
+		l.takeover.awaited = slices.DeleteFunc(l.seatedNodes(),
+			func(p node.Process) bool { return p == lost || !c.isAlive(p) })
+	case claim.Epoch > 1:
+		c.search.attempt++
+		l.takeover.surveying = true
+		c.cfg.Emit(Survey{Attempt: c.search.attempt, Lost: lost})
+	}
+}
+
+// lead starts a leader with this node's replica, unless that is stale.
+func (c *Core) lead(lost node.Process) *leader {
 	if c.leader != nil {
 		c.leader.stop()
 	}
 	seed := c.cfg.Seed()
-	l := &leader{
-		Core: c, claim: claim, writer: c.cfg.Self.Boot + "." + hex.EncodeToString(seed[:4]), since: c.now, blind: blind,
-		takeover: &takeover{until: c.now.Add(takeoverTimeout)},
-	}
+	l := &leader{Core: c, writer: c.cfg.Self.Boot + "." + hex.EncodeToString(seed[:4]), since: c.now}
 	if c.replica != nil && !c.isStale() {
 		l.latest = c.replica
 	}
@@ -87,21 +104,8 @@ func (c *Core) lead(claim ownership.Claim, lost node.Process, blind bool) {
 	case previous.Name != "":
 		l.miss(previous)
 	}
-	switch {
-	case l.isDetached():
-	case l.latest != nil:
-		l.takeover.awaited = slices.DeleteFunc(l.seatedNodes(),
-			func(p node.Process) bool { return p == lost || !c.isAlive(p) })
-	case claim.Epoch > 1:
-		c.search.attempt++
-		l.takeover.surveying = true
-		c.cfg.Emit(Survey{Attempt: c.search.attempt, Lost: lost})
-	}
+	return l
 }
-
-func (l *leader) isDetached() bool { return l.claim.Epoch == 0 }
-
-func (l *leader) isSequencing() bool { return l.takeover == nil && l.handover == nil }
 
 func (l *leader) epoch() uint64 { return max(l.claim.Epoch, l.latest.Position().Epoch) }
 
@@ -121,11 +125,11 @@ func (l *leader) advance() bool {
 	case len(l.uncommitted) > 0 && l.due(l.commitAt):
 		l.commitAll()
 		return true
-	case l.handover != nil:
+	case l.role == HandingOver:
 		return l.advanceFollowers() || l.advanceHandover()
 	case l.advanceFollowers():
 		return true
-	case l.takeover != nil:
+	case l.role == TakingOver:
 		return l.advanceTakeover()
 	case !l.expireAt.IsZero() && l.due(l.expireAt):
 		_ = l.sequence(replica.Command{Kind: replica.Expire, From: l.cfg.Self}) // cannot fail
@@ -133,26 +137,34 @@ func (l *leader) advance() bool {
 		return true
 	case len(l.absent) > 0 && l.due(l.absent[0].until):
 		p := l.absent[0].node
-		if l.absent = l.absent[1:]; l.followerOf(p) == nil {
+		l.absent = l.absent[1:]
+		if l.followerOf(p) == nil {
 			_ = l.sequence(replica.Command{Kind: replica.DisconnectNode, From: l.cfg.Self, Lost: &p}) // cannot fail
 		}
 		return true
 	}
-	return l.endIfEmpty() || l.advanceStandby() || l.handOver(l.bridgeTo())
+	return l.endIfEmpty() || l.advanceStandby() || l.handOver(l.bridgeTo(), Bridged)
 }
 
 func (l *leader) advanceTakeover() bool {
 	t := l.takeover
 	isBehind := func(p node.Process) bool { return l.followerOf(p) == nil }
 	isAhead := func(f *follower) bool { return !f.contained }
-	if (t.surveying || slices.ContainsFunc(t.awaited, isBehind) || slices.ContainsFunc(l.followers, isAhead)) &&
-		!l.due(t.until) {
+	mayLackEntries := t.surveying || slices.ContainsFunc(t.awaited, isBehind) || slices.ContainsFunc(l.followers, isAhead)
+	if mayLackEntries && !l.due(t.until) {
 		return false
 	}
-	if l.takeover = nil; l.latest == nil {
+	if l.latest == nil {
 		l.latest = l.cfg.Open(l.now)
-		l.install(l.latest, true)
+		l.install(l.latest)
 	}
+	l.become(Leading, InStep, node.Process{})
+	l.begin()
+	return true
+}
+
+// begin welcomes the followers, disconnects the participants of dead nodes, and sequences what has waited.
+func (l *leader) begin() {
 	l.advanceFollowers()
 	l.noteAbsent()
 	l.forgive(func(a absence) bool { return l.followerOf(a.node) != nil }) // the failure detector may lag behind
@@ -160,13 +172,16 @@ func (l *leader) advanceTakeover() bool {
 		_ = l.sequence(replica.Command{Kind: replica.DisconnectNode, From: l.cfg.Self, Lost: &l.absent[0].node})
 		l.absent = l.absent[1:]
 	}
-	l.resume()
-	return true
+	l.sequenceWaiting()
 }
 
-// resume starts sequencing, with the commands that have waited.
-func (l *leader) resume() {
-	l.handover = nil
+// resume ends a handover that has not succeeded.
+func (l *leader) resume(cause Cause) {
+	l.become(Leading, cause, l.handover.to.Peer)
+	l.sequenceWaiting()
+}
+
+func (l *leader) sequenceWaiting() {
 	l.planExpiry()
 	l.cfg.Emit(Synced{})
 	l.resubmit()
@@ -252,21 +267,22 @@ func (l *leader) sequence(command replica.Command) error {
 
 // replicate sends an entry to the followers. It commits once one of them acknowledges it.
 func (l *leader) replicate(e replica.Entry) {
-	if l.uncommitted = append(l.uncommitted, e); len(l.uncommitted) == 1 {
+	l.uncommitted = append(l.uncommitted, e)
+	if len(l.uncommitted) == 1 {
 		l.commitAt = l.now.Add(commitTimeout)
 	}
+	l.sendAll(Frame{Entry: &e})
+}
+
+// sendAll sends a frame to the followers that are in step.
+func (l *leader) sendAll(frame Frame) {
 	var streams []Stream
 	for _, f := range l.followers {
-		switch {
-		case !f.welcomed:
-		case e.Generation() > f.Hello.Generation:
-			// The follower would reject the entry and close the stream, which interrupts audio.
-			l.send(f.Stream, Frame{Welcome: catchUpFrom(l.latest, replica.Position{}, 0)})
-		default:
+		if f.welcomed {
 			streams = append(streams, f.Stream)
 		}
 	}
-	l.cfg.Emit(Send{streams, Frame{Entry: &e}})
+	l.cfg.Emit(Send{streams, frame})
 }
 
 func (l *leader) commitAll() { l.commitUntil(^uint64(0), false) }
@@ -286,9 +302,10 @@ func (l *leader) commitUntil(index uint64, saved bool) {
 }
 
 // merge joins another node's state with the room's, and sends the result to all followers.
-func (l *leader) merge(other replica.Snapshot, remnants ...replica.Snapshot) {
+func (l *leader) merge(from node.Process, other replica.Snapshot, remnants ...replica.Snapshot) {
 	l.commitAll()
-	if l.latest != nil {
+	hasOwn := l.latest != nil
+	if hasOwn {
 		own := l.latest.Snapshot()
 		join := func(a, b replica.Snapshot) replica.Snapshot {
 			return replica.Merge(a, b, max(l.epoch(), b.Position.Epoch), l.writer, l.presence)
@@ -306,15 +323,12 @@ func (l *leader) merge(other replica.Snapshot, remnants ...replica.Snapshot) {
 		other = join(own, other)
 	}
 	l.latest = replica.Restore(other)
-	l.install(l.latest, true)
-	var streams []Stream
-	for _, f := range l.followers {
-		if f.welcomed {
-			streams = append(streams, f.Stream)
-		}
+	l.install(l.latest)
+	if hasOwn {
+		l.cfg.Emit(Merged{from})
 	}
-	l.cfg.Emit(Send{streams, Frame{Welcome: &CatchUp{Snapshot: &other, Generation: replica.Generation}}})
-	if l.takeover == nil {
+	l.sendAll(Frame{Welcome: &CatchUp{Snapshot: &other, Generation: generation}})
+	if l.role != TakingOver {
 		l.noteAbsent()
 		l.planExpiry()
 	}
@@ -343,13 +357,11 @@ func (l *leader) endIfEmpty() bool {
 	case len(l.absent) > 0 && l.latest.Room().Len() == 0: // so that the followers leave a remnant too
 		l.absent[0].until = l.now
 		return true
-	case l.isDetached():
+	case l.role == Detached:
 		l.stop()
+		l.become(Seeking, Unused, node.Process{})
 		return true
-	case l.latest.Room().Len() > 0 || len(l.uncommitted) > 0 ||
-		l.find(func(f *follower) bool { return !f.status.Idle || !f.welcomed }) != nil:
-		return false
-	case l.latest.Room().Recording().ID != "" && !l.draining && !l.due(l.emptyAt.Add(recordingGrace)):
+	case l.latest.Room().Len() > 0 || len(l.uncommitted) > 0 || l.isNeededByFollower() || l.awaitsRecorded():
 		return false
 	}
 	cutOff := false
@@ -362,7 +374,16 @@ func (l *leader) endIfEmpty() bool {
 	return true
 }
 
-// stop ends sequencing. The replica stays until another one contains it.
+func (l *leader) isNeededByFollower() bool {
+	return l.find(func(f *follower) bool { return !f.status.Idle || !f.welcomed }) != nil
+}
+
+// awaitsRecorded reports whether an empty room waits for those who were recorded in it.
+func (l *leader) awaitsRecorded() bool {
+	return l.latest.Room().Recording().ID != "" && !l.draining && !l.due(l.emptyAt.Add(recordingGrace))
+}
+
+// stop ends sequencing; the caller chooses the next role. The replica stays until another one contains it.
 func (l *leader) stop() {
 	l.commitAll()
 	for _, f := range l.followers {

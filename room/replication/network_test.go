@@ -32,6 +32,13 @@ type simulation struct {
 	bad     bool
 	encodes bool // frames pass through JSON, which is slow
 	trace   func(format string, args ...any)
+	notes   []string // what the nodes have done, for a script's outcome
+}
+
+func (s *simulation) note(line string) {
+	if !slices.Contains(s.notes, line) {
+		s.notes = append(s.notes, line)
+	}
 }
 
 type event struct {

@@ -41,7 +41,9 @@ type process struct {
 	requests map[uint64]simRequest
 	members  map[string]*roomsim.Session // by participant
 	remnants []*replica.Snapshot
-	resyncs  bool // the members are to be compared with the replica
+	relays   map[node.Process]bool // the nodes with which it exchanges audio
+	route    *pipe                 // on which the owner has last opened a relay
+	resyncs  bool                  // the members are to be compared with the replica
 }
 
 type simRequest struct {
@@ -53,6 +55,7 @@ func newProcess(s *simulation, index int, self node.Process) *process {
 	return &process{
 		sim: s, index: index, self: self, skew: s.between(0, 20*time.Millisecond),
 		alive: make([]*process, len(s.nodes)), pipes: make(map[Stream]*pipe),
+		relays:   make(map[node.Process]bool),
 		requests: make(map[uint64]simRequest), members: make(map[string]*roomsim.Session),
 	}
 }
@@ -101,6 +104,7 @@ func (p *process) tick() { p.step(Tick{}) }
 
 // settle runs after each event.
 func (p *process) settle() {
+	defer p.listen()
 	for p.core != nil {
 		switch inUse := len(p.members)+len(p.requests) > 0; {
 		case inUse != p.inUse:
@@ -124,6 +128,25 @@ func (p *process) settle() {
 				})
 			}
 			return
+		}
+	}
+}
+
+// routeFrame stands in for the frame with which package live opens a relay.
+const routeFrame = "route"
+
+// listen lets the members hear the owner, if both ends have opened the relay on their present stream.
+func (p *process) listen() {
+	if p.route == nil || p.route.broken || p.pipes[p.route.id] == nil || !p.relays[p.route.from.self] {
+		return
+	}
+	owner := p.route.from
+	if owner.core == nil || !owner.core.Owns() || owner.core.leader.latest == nil || !owner.relays[p.self] {
+		return
+	}
+	if f := owner.core.leader.followerOf(p.self); f != nil && f.Stream == p.route.reverse.id {
+		for _, s := range p.sessions() {
+			s.Hears(owner.core.leader.latest)
 		}
 	}
 }
@@ -172,6 +195,8 @@ func (p *process) receive(from *pipe, f *Frame) {
 		delete(p.pipes, from.id)
 		from.broken, from.reverse.broken = true, true
 		p.step(Closed{from.id})
+	case f.Refused == routeFrame:
+		p.route, p.relays = from, map[node.Process]bool{from.from.self: true}
 	default:
 		p.step(Received{from.id, *f})
 	}
@@ -205,6 +230,7 @@ func (p *process) handle(out Output) {
 		if p.core, p.holds, p.resyncs = nil, false, false; len(p.later)+len(p.members) > 0 {
 			panic("a room in use has ended")
 		}
+		clear(p.relays)
 		p.release()
 	case Send:
 		for _, id := range out.Streams {
@@ -214,10 +240,31 @@ func (p *process) handle(out Output) {
 		}
 	case Close:
 		p.close(out.Stream)
+	case OpenRelay:
+		p.relays[out.Peer] = true
+		p.handle(Send{[]Stream{out.Stream}, Frame{Refused: routeFrame}})
+	case CloseRelay:
+		maps.DeleteFunc(p.relays,
+			func(peer node.Process, _ bool) bool { return peer == out.Peer || out.Peer == node.Process{} })
+	case RoleChanged:
+		p.noteRole(out)
+	case Merged:
+		p.sim.note("two replicas have merged")
 	case Learn:
 		p.learn(out.Claim)
 	default:
 		p.operate(out)
+	}
+}
+
+func (p *process) noteRole(change RoleChanged) {
+	switch name := roomsim.NodeName(p.index); {
+	case change.Cause == OwnerLost:
+		p.sim.note("a node has taken over")
+	case change.To == Detached:
+		p.sim.note(name + " has detached")
+	case change.From == HandingOver && change.Cause == Displaced:
+		p.sim.note(name + " has handed over")
 	}
 }
 
@@ -250,6 +297,7 @@ func (p *process) operate(out Output) {
 		to := p.find(out.To)
 		p.call(to, linkTimeout, func(func()) { to.invited(p, out) }, func(bool) {})
 	case Offer:
+		p.checkSuccessor(out.To)
 		to, offer, accepted := p.find(out.To), p.claim, false
 		offer.Owner, offer.Epoch = out.To, offer.Epoch+1
 		if to == nil {
@@ -271,6 +319,17 @@ func (p *process) operate(out Output) {
 			}
 			complete(Offered{})
 		})
+	}
+}
+
+// checkSuccessor fails if a node is offered the room without its whole log. It would reuse the numbers of entries.
+func (p *process) checkSuccessor(successor node.Process) {
+	to := p.find(successor)
+	if to == nil || to.core == nil || to.core.role != Following {
+		return
+	}
+	if has, log := to.core.Replica().Position(), p.core.leader.latest.Position(); has.Index < log.Index {
+		panic(fmt.Sprintf("the successor has entry %d of %d", has.Index, log.Index))
 	}
 }
 
@@ -490,6 +549,11 @@ func (s *simulation) Inspect(i int) (n roomsim.Node) {
 	p := s.nodes[i]
 	if last, valid := p.Claim(); valid {
 		n.Epoch = last.Epoch
+	}
+	for _, other := range s.nodes {
+		if p.relays[other.self] {
+			n.Relays = append(n.Relays, other.index)
+		}
 	}
 	if c := p.core; c != nil {
 		n.Replica, n.Owns = c.Replica(), c.Owns()

@@ -38,6 +38,7 @@ type search struct {
 	lost      ownership.Claim // whose owner could not be reached
 	notBefore time.Time
 	backoff   time.Duration
+	hasFailed bool            // an attempt has, since it last had an owner
 	mayOpen   bool            // no node has a replica, and one without the old state is justified
 	followed  ownership.Claim // under which it last followed
 	released  bool            // by the owner that it followed; the next claim hides that
@@ -49,11 +50,12 @@ type search struct {
 
 func (s *search) restart(now time.Time) {
 	s.since, s.lost, s.notBefore, s.backoff, s.mayOpen = now, ownership.Claim{}, now, 0, false
+	s.hasFailed = false
 }
 
 func (s *search) backOff(now time.Time) {
 	s.backoff = min(max(minBackoff, 2*s.backoff), maxBackoff)
-	s.notBefore = now.Add(s.backoff)
+	s.notBefore, s.hasFailed = now.Add(s.backoff), true
 }
 
 func (s *search) displace(now time.Time) {
@@ -132,7 +134,7 @@ func (c *Core) located(in Located) {
 		if !ended {
 			lost = s.tried.Owner
 		}
-		c.lead(last, lost, last.Epoch > 1 && !ended)
+		c.takeOver(last, lost, last.Epoch > 1 && !ended)
 	} else {
 		s.backOff(c.now)
 	}
@@ -151,11 +153,12 @@ func (c *Core) opened(in Opened) {
 		}
 		return
 	}
-	if s.doing = idle; in.Stream != 0 {
+	s.doing = idle
+	if in.Stream != 0 {
 		c.follow(in.Stream, s.tried)
 		return
 	}
-	s.lost = s.tried
+	s.lost, s.hasFailed = s.tried, true
 	others := slices.DeleteFunc(c.candidates(), func(n node.Member) bool { return n.Process == s.lost.Owner })
 	if len(others) > 0 && !c.isPassive() {
 		s.bridges++
@@ -169,14 +172,15 @@ func (c *Core) surveyed(in Surveyed) {
 		return
 	}
 	if c.Owns() {
-		if t := c.leader.takeover; t != nil {
+		if t := &c.leader.takeover; c.role == TakingOver {
 			t.surveying, t.awaited, t.until = false, slices.Concat(in.Holders, in.Silent), c.now.Add(takeoverTimeout)
 		}
 		return
 	}
 	s.doing = idle
 	switch {
-	case len(in.Holders) > 0 || len(in.Silent) > 0 && c.now.Sub(s.since) < silenceTimeout:
+	case len(in.Holders) > 0 || in.Busy:
+	case len(in.Silent) > 0 && c.now.Sub(s.since) < silenceTimeout:
 	case c.mayOpenWithout(s.tried.Owner):
 		s.mayOpen = true
 		return
@@ -201,14 +205,21 @@ func (c *Core) mayOpenWithout(owner node.Process) bool {
 	return owner.Name == c.cfg.Self.Name || slices.ContainsFunc(c.cfg.Cluster.Others(), isRestarted) || c.cfg.IsStored()
 }
 
-// detach lets this node's participants go on by themselves while the search continues.
+// detach lets this node's participants go on by themselves while the search continues. An overloaded node may take
+// long for its first attempt, which is no reason.
 func (c *Core) detach() bool {
-	if c.leader != nil || c.upstream != nil || c.replica == nil || c.spare || !c.isBusy() || c.isStale() ||
-		!c.due(c.search.since.Add(detachTimeout)) {
+	isCutOff := c.role == Seeking && c.search.hasFailed
+	if !isCutOff || !c.hasOwnParticipants() || !c.due(c.search.since.Add(detachTimeout)) {
 		return false
 	}
-	c.lead(ownership.Claim{}, c.search.tried.Owner, false)
+	l := c.lead(c.search.tried.Owner)
+	c.become(Detached, OwnerUnreachable, c.search.tried.Owner)
+	l.begin()
 	return true
+}
+
+func (c *Core) hasOwnParticipants() bool {
+	return c.replica != nil && !c.spare && c.isBusy() && !c.isStale()
 }
 
 // position returns what this node tells an owner that it has.

@@ -6,7 +6,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"runtime/debug"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -20,15 +20,11 @@ var (
 	seeds     = flag.Uint64("seeds", 2000, "number of generated scripts")
 	firstSeed = flag.Uint64("first-seed", 1, "seed of the first script")
 	failures  = flag.Int("failures", 1, "stop after this many failed scripts")
+	update    = flag.Bool("update", false, "write the expected outcome of the scripts in testdata")
 )
 
 // play runs a script. trace may be nil.
-func play(script roomsim.Script, trace func(format string, args ...any)) (err error) {
-	defer func() {
-		if r := recover(); r != nil {
-			err = fmt.Errorf("panic: %v\n%s", r, debug.Stack())
-		}
-	}()
+func play(script roomsim.Script, trace func(format string, args ...any)) (result roomsim.Result) {
 	s := &simulation{
 		now: time.Unix(1_800_000_000, 0), random: rand.New(rand.NewPCG(script.Seed, 2)), trace: trace,
 		nodes: make([]*process, script.Nodes), cuts: make(map[[2]int]bool), encodes: script.Seed%16 == 0,
@@ -36,7 +32,9 @@ func play(script roomsim.Script, trace func(format string, args ...any)) (err er
 	for i := range s.nodes {
 		s.Start(i)
 	}
-	return roomsim.Run(s, script, trace)
+	result = roomsim.Run(s, script, trace)
+	result.Outcome = append(result.Outcome, s.notes...)
+	return result
 }
 
 // A failing script is shrunk, and written to testdata, where TestScripts plays it from then on.
@@ -44,13 +42,13 @@ func TestSimulation(t *testing.T) {
 	t.Parallel()
 	failed := 0
 	for seed := *firstSeed; seed < *firstSeed+*seeds && failed < *failures; seed++ {
-		script := roomsim.Generate(seed)
-		if play(script, nil) == nil {
+		result := play(roomsim.Generate(seed), nil)
+		if result.Err == nil {
 			continue
 		}
 		failed++
-		script = roomsim.Shrink(script, func(s roomsim.Script) bool { return play(s, nil) != nil })
-		err := play(script, nil)
+		script := roomsim.Shrink(result.Played, func(s roomsim.Script) bool { return play(s, nil).Err != nil })
+		err := play(script, nil).Err
 		name := filepath.Join("testdata", fmt.Sprint("seed-", seed, ".txt"))
 		headline, _, _ := strings.Cut(err.Error(), "\n")
 		t.Errorf("%s (%d steps): %v", name, len(script.Steps), err)
@@ -60,8 +58,26 @@ func TestSimulation(t *testing.T) {
 
 func history(script roomsim.Script) (string, error) {
 	var b strings.Builder
-	err := play(script, func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) })
-	return b.String(), err
+	result := play(script, func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) })
+	return b.String(), result.Err
+}
+
+// commonOutcome plays a script with 50 sets of delays, and returns the lines that all outcomes have.
+func commonOutcome(t *testing.T, script roomsim.Script) (always []string) {
+	t.Helper()
+	for round := range 50 {
+		result := play(script, nil)
+		if result.Err != nil {
+			text, err := history(script)
+			t.Fatalf("seed %d\n%s\n%v", script.Seed, text, err)
+		}
+		if round == 0 {
+			always = result.Outcome
+		}
+		always = slices.DeleteFunc(always, func(line string) bool { return !slices.Contains(result.Outcome, line) })
+		script.Seed += 2
+	}
+	return always
 }
 
 func TestScripts(t *testing.T) {
@@ -75,22 +91,25 @@ func TestScripts(t *testing.T) {
 			require.NoError(t, err)
 			script, err := roomsim.Parse(string(text))
 			require.NoError(t, err)
-			for range 50 { // any change of the core shifts the random delays
-				if play(script, nil) != nil {
-					text, err := history(script)
-					t.Fatalf("seed %d\n%s\n%v", script.Seed, text, err)
-				}
-				script.Seed += 2
+			always := commonOutcome(t, script)
+			if *update {
+				steps, _, _ := strings.Cut(string(text), "----\n")
+				lines := slices.Concat([]string{steps + "----"}, always, []string{""})
+				require.NoError(t, os.WriteFile(name, []byte(strings.Join(lines, "\n")), 0o600))
+				return
 			}
+			require.Subset(t, always, script.Expected)
 		})
 	}
 }
 
-func TestSeedReplaysExactly(t *testing.T) {
+func TestTextOfAScriptReplaysItsSeedExactly(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(30) {
 		first, _ := history(roomsim.Generate(seed))
-		second, _ := history(roomsim.Generate(seed))
+		script, err := roomsim.Parse(play(roomsim.Generate(seed), nil).Played.String())
+		require.NoError(t, err)
+		second, _ := history(script)
 		require.Equal(t, first, second)
 	}
 }

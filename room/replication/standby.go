@@ -42,7 +42,7 @@ func (s *standbySearch) succeed(p node.Process) {
 // candidates returns the nodes that could take a replica, in rendezvous order.
 func (c *Core) candidates() []node.Member {
 	all := slices.DeleteFunc(c.cfg.Cluster.Others(),
-		func(n node.Member) bool { return n.Draining || n.Capability < node.Merging })
+		func(n node.Member) bool { return n.Draining })
 	slices.SortFunc(all, func(a, b node.Member) int {
 		return cmp.Compare(ownership.Score(c.cfg.Room, b.Name), ownership.Score(c.cfg.Room, a.Name))
 	})
@@ -51,7 +51,7 @@ func (c *Core) candidates() []node.Member {
 
 // advanceStandby keeps one follower that stays, and dismisses the idle ones beyond it.
 func (l *leader) advanceStandby() bool {
-	if l.cfg.Cluster == nil || l.isDetached() {
+	if l.cfg.Cluster == nil || l.role == Detached {
 		return false
 	}
 	l.recruit()
@@ -60,9 +60,10 @@ func (l *leader) advanceStandby() bool {
 			continue
 		}
 		replaces := func(other *follower) bool {
-			return other != f && other.welcomed && !other.status.Leaving && other.acked >= f.acked
+			return other != f && other.isSettled() && other.acked >= f.acked
 		}
-		if l.find(replaces) != nil || f.status.Leaving && l.standby.lonely >= lonelyRounds && !l.hasStayer() {
+		hasNoSuccessor := f.status.Leaving && l.standby.lonely >= lonelyRounds && !l.hasStayer()
+		if l.find(replaces) != nil || hasNoSuccessor {
 			l.send(f.Stream, Frame{Dismissed: true})
 			l.followers = slices.DeleteFunc(l.followers, func(other *follower) bool { return other == f })
 			l.forgive(func(a absence) bool { return a.node == f.Peer })
@@ -79,6 +80,9 @@ func (l *leader) hasStayer() bool {
 	return l.find(func(f *follower) bool { return !f.status.Leaving }) != nil
 }
 
+// NeedsStandby reports whether this node owns the room, and no follower stays.
+func (c *Core) NeedsStandby() bool { return c.Owns() && !c.leader.hasStayer() }
+
 // recruit invites a standby if the room needs one.
 func (l *leader) recruit() {
 	s := &l.standby
@@ -91,7 +95,8 @@ func (l *leader) recruit() {
 	s.invited, s.next = node.Process{}, l.now.Add(inviteTimeout)
 	l.due(s.next)
 	candidates := slices.DeleteFunc(l.candidates(), func(n node.Member) bool { return l.followerOf(n.Process) != nil })
-	if s.lonely++; len(candidates) > 0 {
+	s.lonely++
+	if len(candidates) > 0 {
 		s.lonely = 0
 		s.invited = slices.MinFunc(candidates,
 			func(a, b node.Member) int { return cmp.Compare(s.failures[a.Process], s.failures[b.Process]) }).Process
@@ -101,7 +106,7 @@ func (l *leader) recruit() {
 
 // expectsFollower reports whether a follower is about to be in step. A node that has failed before is not waited for.
 func (l *leader) expectsFollower() bool {
-	if l.cfg.Cluster == nil || l.isDetached() {
+	if l.cfg.Cluster == nil || l.role == Detached {
 		return false
 	}
 	l.recruit()

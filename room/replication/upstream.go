@@ -7,11 +7,9 @@ import (
 
 // upstream is a follower's stream to the owner.
 type upstream struct {
-	stream     Stream
-	claim      ownership.Claim
-	welcomed   bool
-	generation int    // the owner's, once welcomed
-	status     Status // as last sent
+	stream Stream
+	claim  ownership.Claim
+	status Status // as last sent
 }
 
 func (c *Core) status() Status {
@@ -27,9 +25,10 @@ func (c *Core) follow(stream Stream, claim ownership.Claim) {
 		c.leader.stop()
 	}
 	c.upstream = &upstream{stream: stream, claim: claim, status: c.status()}
+	c.become(Attaching, OwnerFound, claim.Owner)
 	hello := Hello{
 		Status: c.upstream.status, Room: c.cfg.Room, Epoch: claim.Epoch, Position: c.position(), Route: uint32(stream),
-		Generation: replica.Generation,
+		Generation: generation,
 	}
 	if c.replica != nil && (c.spare || c.isStale()) {
 		hello.Spare = c.replica.Room().Info().CreatedAt.UnixMilli()
@@ -43,13 +42,12 @@ func (c *Core) follow(stream Stream, claim ownership.Claim) {
 
 // sendStatus tells the owner of a change, and reports whether there was one.
 func (c *Core) sendStatus() bool {
-	u := c.upstream
-	if u == nil || !u.welcomed {
+	if c.role != Following {
 		return false
 	}
-	now := c.status()
+	u, now := c.upstream, c.status()
 	c.spare = c.spare || now.Idle
-	if now == u.status || u.generation < mergingGeneration {
+	if now == u.status {
 		return false
 	}
 	if now.Idle && !u.status.Idle {
@@ -68,19 +66,21 @@ func (c *Core) leaveUpstream() {
 	}
 	c.upstream = nil
 	c.cfg.Emit(Close{u.stream})
-	if u.welcomed {
+	if c.role == Following {
 		c.holdUntil = c.now.Add(c.cfg.Grace)
 		c.search.restart(c.now)
 	} else {
 		c.search.backOff(c.now)
 	}
+	c.become(Seeking, StreamEnded, u.claim.Owner)
 }
 
 // loseUpstream suspects the owner, unless the room is empty: it closes the streams then, perhaps before Dismissed is read.
 func (c *Core) loseUpstream() {
-	u := c.upstream
-	if c.leaveUpstream(); u.welcomed && c.replica.Room().Len() > 0 {
-		c.search.lost = u.claim
+	claim, wasFollowing := c.upstream.claim, c.role == Following
+	c.leaveUpstream()
+	if wasFollowing && c.replica.Room().Len() > 0 {
+		c.search.lost = claim
 	}
 }
 
@@ -106,14 +106,14 @@ func (c *Core) receive(frame *Frame) {
 		if c.corrupt {
 			want = replica.Position{}
 		}
-		reply := catchUpFrom(c.replica, want, 0) // the owner does not send its generation
+		reply := catchUpFrom(c.replica, want)
 		if all := c.cfg.Remnants(); reply.Snapshot != nil && len(all) > 0 {
 			reply.Remnants = all[len(all)-1:]
 		}
 		c.send(u.stream, Frame{CatchUp: reply})
 	case frame.Welcome != nil:
 		c.welcome(frame.Welcome)
-	case frame.Entry != nil && u.welcomed:
+	case frame.Entry != nil && c.role == Following:
 		c.apply(*frame.Entry, true)
 	case frame.Reject != nil:
 		c.reject(Rejected{Request: frame.Reject.Request, Encoded: frame.Reject.Error})
@@ -137,10 +137,8 @@ func (c *Core) apply(e replica.Entry, acknowledge bool) bool {
 
 func (c *Core) welcome(w *CatchUp) {
 	u := c.upstream
-	// An owner of another generation also sends snapshots in place of entries, without having merged this replica.
-	merged := w.Generation == replica.Generation
 	if w.Snapshot != nil {
-		c.install(replica.Restore(*w.Snapshot), merged)
+		c.install(replica.Restore(*w.Snapshot))
 	} else if c.replica == nil {
 		c.leaveUpstream()
 		return
@@ -151,13 +149,11 @@ func (c *Core) welcome(w *CatchUp) {
 		}
 	}
 	c.send(u.stream, Frame{Ack: new(c.replica.Position())})
-	repeated := u.welcomed
-	u.welcomed, u.generation, c.unsaved = true, w.Generation, false
+	c.unsaved = false
 	c.search.followed, c.search.released = u.claim, false
-	if !repeated {
+	if c.role == Attaching { // a later Welcome brings a merge
+		c.become(Following, InStep, u.claim.Owner)
 		c.cfg.Emit(Welcomed{u.claim.Owner, u.stream})
-	}
-	if !repeated || !merged {
 		c.cfg.Emit(Synced{})
 		c.resubmit()
 	}

@@ -43,6 +43,7 @@ type Calls struct {
 	prefix string // of all keys
 	limits call.Limits
 	now    func() time.Time
+	skew   func() time.Duration // see NewCalls
 }
 
 // storedCall is the Redis form of a Call, without its state. It must stay compatible across releases.
@@ -68,19 +69,20 @@ type storedCall struct {
 }
 
 // NewCalls returns a store backed by r. now is the clock for expiry; nil uses Redis's, so that node clocks need
-// not agree. limits should be the same on all nodes, with a lease below one hour.
-func NewCalls(r *redisconn.Redis, limits call.Limits, now func() time.Time) *Calls {
-	return &Calls{redis: r, prefix: "hubbub:{calls}:", limits: limits, now: now}
+// not agree. limits should be the same on all nodes, with a lease below one hour. skew returns how far this node's
+// clock is ahead of the cluster's time, in which calls are stored.
+func NewCalls(r *redisconn.Redis, limits call.Limits, now func() time.Time, skew func() time.Duration) *Calls {
+	return &Calls{redis: r, prefix: "hubbub:{calls}:", limits: limits, now: now, skew: skew}
 }
 
 // NewRings returns the store of rings. Its keys are apart from those of calls, which earlier releases read.
-func NewRings(r *redisconn.Redis, limits call.Limits) *Calls {
-	return &Calls{redis: r, prefix: "hubbub:{rings}:", limits: limits}
+func NewRings(r *redisconn.Redis, limits call.Limits, skew func() time.Duration) *Calls {
+	return &Calls{redis: r, prefix: "hubbub:{rings}:", limits: limits, skew: skew}
 }
 
 // Create implements [call.Store].
 func (s *Calls) Create(ctx context.Context, c call.Call) error {
-	encoded, err := encodeCall(c)
+	encoded, err := s.encode(c)
 	if err != nil {
 		return err
 	}
@@ -120,7 +122,7 @@ func (s *Calls) Create(ctx context.Context, c call.Call) error {
 func (s *Calls) Transition(ctx context.Context, c call.Call, to call.State) (call.Call, bool, error) {
 	next := c
 	next.State = to
-	encoded, err := encodeCall(c)
+	encoded, err := s.encode(c)
 	if err != nil {
 		return call.Call{}, false, err
 	}
@@ -138,7 +140,7 @@ func (s *Calls) Transition(ctx context.Context, c call.Call, to call.State) (cal
 	if len(reply) != 2 {
 		return call.Call{}, false, call.ErrNoCall
 	}
-	current, err := decodeCall(reply[1])
+	current, err := s.decode(reply[1])
 	if err == nil && reply[0] == "busy" {
 		err = call.ErrBusy
 	}
@@ -147,7 +149,7 @@ func (s *Calls) Transition(ctx context.Context, c call.Call, to call.State) (cal
 
 // Renew implements [call.Store].
 func (s *Calls) Renew(ctx context.Context, c call.Call) (call.Call, error) {
-	encoded, err := encodeCall(c)
+	encoded, err := s.encode(c)
 	if err != nil {
 		return call.Call{}, err
 	}
@@ -161,7 +163,7 @@ func (s *Calls) Renew(ctx context.Context, c call.Call) (call.Call, error) {
 	if err != nil {
 		return call.Call{}, fmt.Errorf("renewing a call: %w", err)
 	}
-	return decodeCall(record)
+	return s.decode(record)
 }
 
 // Get implements [call.Store].
@@ -202,7 +204,7 @@ func (s *Calls) read(ctx context.Context, keys []string, args ...any) ([]call.Ca
 	}
 	calls := make([]call.Call, len(records))
 	for i, record := range records {
-		if calls[i], err = decodeCall(record); err != nil {
+		if calls[i], err = s.decode(record); err != nil {
 			return nil, err
 		}
 	}
@@ -225,7 +227,8 @@ func (s *Calls) ttlMillis(c call.Call) int64 {
 	return s.limits.TTL(c, now()).Milliseconds()
 }
 
-func encodeCall(c call.Call) ([]byte, error) {
+func (s *Calls) encode(c call.Call) ([]byte, error) {
+	c = c.Shifted(-s.skew())
 	encoded, err := json.Marshal(storedCall{
 		ID:         c.ID,
 		From:       c.From,
@@ -252,7 +255,7 @@ func encodeCall(c call.Call) ([]byte, error) {
 
 var errCallRecord = errors.New("decoding a call: missing state prefix")
 
-func decodeCall(record string) (call.Call, error) {
+func (s *Calls) decode(record string) (call.Call, error) {
 	state, encoded, found := strings.Cut(record, "\n")
 	if !found {
 		return call.Call{}, errCallRecord
@@ -266,7 +269,7 @@ func decodeCall(record string) (call.Call, error) {
 		Media: c.Media, Room: c.Room, State: call.State(state), Expires: time.UnixMilli(c.Expires),
 		Network: c.Network, PlacedBy: c.PlacedBy, AnsweredBy: c.AnsweredBy,
 		AnsweredAt: c.AnsweredAt, Backend: c.Backend, Offline: c.Offline, Grown: c.Grown, Invitation: c.Invitation,
-	}, nil
+	}.Shifted(s.skew()), nil
 }
 
 // keys returns the global call keys and those of the users. The hash tag in braces puts them in one Redis Cluster

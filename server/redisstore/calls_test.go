@@ -19,7 +19,7 @@ func TestRedisCalls(t *testing.T) {
 	redis.Each(t, func(t *testing.T, r *redisconn.Redis) {
 		callsuite.Run(t, func(t *testing.T, limits call.Limits, now func() time.Time) call.Store {
 			redis.Flush(t, r)
-			return NewCalls(r, limits, now)
+			return NewCalls(r, limits, now, noSkew)
 		})
 	})
 }
@@ -29,7 +29,7 @@ func TestRedisCallsOwnClock(t *testing.T) {
 	t.Parallel()
 	r := redis.Open(t, redis.Start(t).URL())
 	limits := call.DefaultLimits(time.Second)
-	m := NewCalls(r, limits, nil)
+	m := NewCalls(r, limits, nil, noSkew)
 	c := call.Call{ID: "1", From: "ana", To: "ben", State: call.Ringing, Expires: time.Now().Add(time.Minute)}
 	require.NoError(t, m.Create(t.Context(), c))
 	c, changed, err := m.Transition(t.Context(), c, call.Accepted)
@@ -49,7 +49,7 @@ func TestRedisCallsUnavailable(t *testing.T) {
 	t.Parallel()
 	server := redis.Start(t)
 	r := redis.Open(t, server.URL())
-	m := NewCalls(r, call.DefaultLimits(time.Minute), nil)
+	m := NewCalls(r, call.DefaultLimits(time.Minute), nil, noSkew)
 	require.NoError(t, m.Create(t.Context(), call.Call{ID: "1", From: "ana", To: "ben"}))
 	server.Kill()
 	c := call.Call{ID: "1", From: "ana", To: "ben", State: call.Ringing}
@@ -71,6 +71,22 @@ func TestRedisCallTransitionsConcurrently(t *testing.T) {
 	callsuite.RunConcurrent(t, func() []call.Store {
 		redis.Flush(t, r)
 		limits := call.DefaultLimits(time.Minute)
-		return []call.Store{NewCalls(r, limits, nil), NewCalls(r, limits, nil)}
+		return []call.Store{NewCalls(r, limits, nil, noSkew), NewCalls(r, limits, nil, noSkew)}
 	})
+}
+
+func noSkew() time.Duration { return 0 }
+
+func TestCallFromANodeWithAWrongClockRingsAsLong(t *testing.T) {
+	t.Parallel()
+	const skew = -2 * time.Minute
+	r, limits := redis.Open(t, redis.Start(t).URL()), call.DefaultLimits(time.Minute)
+	slow := NewCalls(r, limits, nil, func() time.Duration { return skew })
+	expires := time.Now().Add(30 * time.Second).Truncate(time.Millisecond)
+	require.NoError(t, slow.Create(t.Context(), call.Call{ID: "1", From: "ana", To: "ben", Expires: expires.Add(skew)}))
+	for store, want := range map[*Calls]time.Time{NewCalls(r, limits, nil, noSkew): expires, slow: expires.Add(skew)} {
+		c, err := store.Get(t.Context(), "1")
+		require.NoError(t, err)
+		require.WithinDuration(t, want, c.Expires, 0)
+	}
 }

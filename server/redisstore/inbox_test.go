@@ -131,7 +131,7 @@ func TestRedisInboxLeavesSpaceForPresenceAndCalls(t *testing.T) {
 
 			p := NewPresence(r, PresenceConfig{Self: node.Process{Name: "a", Boot: "a1"}})
 			defer p.Close(t.Context()) //nolint:errcheck // the test is over
-			calls := NewCalls(r, call.DefaultLimits(time.Minute), nil)
+			calls := NewCalls(r, call.DefaultLimits(time.Minute), nil, noSkew)
 			for i := range 100 {
 				ana, ben := fmt.Sprint("ana", i), fmt.Sprint("ben", i)
 				require.NoError(t, p.Put(t.Context(), online.Session{ID: ana, User: ana}), "presence")

@@ -71,7 +71,7 @@ type Server struct {
 	VideoSlots      int           `group:"Media" default:"8" help:"Maximum video streams (cameras and screen shares) forwarded to each participant. 0 disables video."`
 	RoomLimit       int           `group:"Media" default:"2000" placeholder:"PEOPLE" help:"Maximum participants per room, across all nodes. Every participant is notified of all others."`
 	RoomQuality     int           `group:"Media" placeholder:"KBIT" unset:"no cap" help:"Audio bitrate cap per participant in kbit/s, 16 to 256. Hosts can set a lower cap for their rooms."`
-	MergeAudioAbove int           `group:"Media" aliases:"merge-sound-above" default:"100" placeholder:"PEOPLE" help:"When a room has more participants than this on one node, those not speaking receive 40 ms audio packets instead of 20 ms, which nearly halves the forwarding cost. 0 disables this. Alias: --merge-sound-above."`
+	MergeAudioAbove int           `group:"Media" aliases:"merge-sound-above" default:"100" placeholder:"PEOPLE" help:"When a room has more participants than this on one node, those not speaking receive 40 ms audio packets instead of 20 ms, which nearly halves the forwarding cost. An overloaded server does so in smaller rooms too. 0 disables both. Alias: --merge-sound-above."`
 	MixAbove        int           `group:"Media" default:"200" placeholder:"PEOPLE" help:"When a room has more participants than this on one node, those not speaking receive all speakers as one mixed stream, about 100 ms later. 0 disables this, and so does --merge-audio-above=0."`
 	Transport       string        `group:"Media" default:"auto" enum:"auto,pion,lean" help:"Media transport: lean (built-in ICE-lite), pion (one PeerConnection per participant, which sends to any candidate address the client offers), or auto, which selects lean."`
 
@@ -80,7 +80,7 @@ type Server struct {
 	ClusterKey    []clusterKey  `group:"Cluster" placeholder:"BASE64" unset:"none" help:"32 bytes in base64. Encrypts gossip, authenticates nodes and signs resume tokens. Required with --cluster-listen. Repeat it for key rotation: the first is used and all are accepted."`
 	Node          string        `group:"Cluster" placeholder:"NAME" unset:"hostname and port" help:"This node's name, unique in the cluster."`
 	Redis         string        `group:"Cluster" placeholder:"URL" unset:"none (in memory)" help:"Redis URL for presence and private messages shared by all nodes: redis://, rediss://, redis+sentinel:// or redis+cluster://."`
-	DrainTimeout  time.Duration `group:"Cluster" default:"60s" help:"How long shutdown waits for clients to move to another node."`
+	DrainTimeout  time.Duration `group:"Cluster" default:"60s" help:"How long a node's shutdown waits for clients to move to another node, and for the database."`
 
 	LinkPreviews          string             `group:"Integrations" default:"on" enum:"on,off" help:"Fetch linked pages to show their title and image in messages: on or off."`
 	TranslateURL          string             `group:"Integrations" name:"translate-url" placeholder:"URL" unset:"none" help:"LibreTranslate server for browsers without built-in translation. It receives the messages being translated."`

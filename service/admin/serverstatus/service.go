@@ -92,6 +92,8 @@ type Config struct {
 	// Confirm checks an action again with the caller's stored role. It returns 503 if only the node's copy allows it.
 	Confirm  func(context.Context, caller.Caller, policy.Action) error
 	Draining func() bool
+	// ClockSkew returns how far this node's clock is ahead of the cluster's time. It does not block.
+	ClockSkew func() time.Duration
 	// Buffered counts the messages that wait for the database.
 	Buffered func() int
 	// DatabaseID is equal on nodes that share a database, or empty while unknown. It does not block.

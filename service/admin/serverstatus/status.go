@@ -42,6 +42,8 @@ type nodeStatus struct {
 	Unreachable []string `json:"unreachable,omitempty"`
 	// Equal on nodes that use the same database and bucket. Absent while unknown.
 	DataID string `json:"dataId,omitempty"`
+	// How many milliseconds the node's clock is ahead of the median of all nodes. Absent within one second.
+	ClockSkew int64 `json:"clockSkew,omitempty"`
 	// Unix time in milliseconds.
 	Started int64 `json:"started,omitempty"`
 	// Absent if the node did not respond, or runs an older release.
@@ -162,6 +164,7 @@ func (s *Service) local(ctx context.Context) nodeStatus {
 	n := nodeStatus{
 		Name: s.cfg.Nodes.Self().Name, Version: s.cfg.Version, State: "up", Participants: s.cfg.Rooms.Participants(),
 		Started: s.started.UnixMilli(), History: s.history.all(), Buffered: s.cfg.Buffered(), DataID: s.dataID(),
+		ClockSkew: s.cfg.ClockSkew().Milliseconds(),
 	}
 	media := s.cfg.Media.Connectivity()
 	n.Media = &mediaStatus{UsedWebSockets: media.UsedWebSockets, Reached: media.Reached, Ports: media.Ports}

@@ -9,7 +9,6 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
-	"hubbub/cluster/node"
 	"hubbub/internal/policy"
 	"hubbub/room"
 )
@@ -256,9 +255,6 @@ func (s *Service) enableLink(ctx context.Context, c caller.Caller, in setListenL
 		return wire.Unavailable("speakers cannot be shown while a node is unreachable or of an earlier release")
 	}
 	paused := *cmp.Or(in.Paused, &link.Paused)
-	if paused && !link.Paused && !node.AllHave(s.cfg.Nodes.Others(), node.Merging) {
-		return wire.Unavailable("a link cannot be paused while a node is of an earlier release: switch it off instead")
-	}
 	change := func(wanted bool, change room.BroadcastChange) {
 		if wanted && err == nil {
 			err = s.keys.change(ctx, in.Room, c.Seat, change)

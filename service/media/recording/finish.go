@@ -181,7 +181,7 @@ func (r *Recordings) claim(
 	return ready, err
 }
 
-// kindWriting asks a node whether it has a writer for a recording. Nodes of v0.1.0 do not know it.
+// kindWriting asks a node whether it has a writer for a recording.
 const kindWriting = "recording writer"
 
 // isBuffered reports whether a node still writes a recording. One that cannot reach the database shows no heartbeat.

@@ -9,7 +9,6 @@ import (
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/wire"
-	"hubbub/cluster/node"
 	"hubbub/internal/policy"
 )
 
@@ -39,12 +38,8 @@ func (cs *Calls) createCall(ctx context.Context, c caller.Caller, in createCallP
 		return nil, err
 	}
 	call := Call{From: in.From, To: in.To, Media: in.Media, Backend: true}
-	switch {
-	case in.From == in.To:
+	if in.From == in.To {
 		return nil, wire.Invalid("from and to are the same user")
-	case slices.ContainsFunc(cs.Hub.Nodes.Others(), func(n node.Member) bool { return n.Capability < node.Merging }):
-		// Its clients would take the call for one that their user has placed.
-		return nil, wire.Unavailable("create_call needs all nodes to be upgraded")
 	}
 	if err := cs.refuseParties(call); err != nil {
 		return nil, err

@@ -72,6 +72,8 @@ type Config struct {
 	Grace   time.Duration // grace period for resuming a broken connection
 	Privacy Privacy
 	Access  Access
+	// ClockSkew returns how far this node's clock is ahead of the cluster's time. It must not block.
+	ClockSkew func() time.Duration
 	// Refused, if not nil, is called with a call that has not rung, because its callee is offline, busy or not to be
 	// disturbed. It must not block.
 	Refused func(by caller.Caller, c Call)
@@ -374,7 +376,7 @@ func (cs *Calls) announce(c Call) {
 	}
 	cs.deliver(c)
 	if !cs.table.isLocal(c.ID) {
-		cs.states.PublishRemote([]string{c.From, c.To}, c)
+		cs.states.PublishRemote([]string{c.From, c.To}, c.Shifted(-cs.ClockSkew()))
 	}
 }
 

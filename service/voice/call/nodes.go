@@ -17,7 +17,7 @@ const (
 	kindRing     = "ring"           // a ring's state changed; since node.GroupCalls
 	kindAdmitted = "ring admission" // may a user who is connected to the node enter a room? Since node.GroupCalls
 	kindReach    = "reach"          // is a user connected to the node, or expected to resume?
-	kindAccepted = "accepted calls" // of a user; nodes of v0.1.0 do not know it
+	kindAccepted = "accepted calls" // of a user
 )
 
 // nodeTimeout limits RPCs to other nodes.
@@ -25,6 +25,7 @@ const nodeTimeout = time.Second
 
 // onRemoteState handles a call state published by another node.
 func (cs *Calls) onRemoteState(c Call) {
+	c = c.Shifted(cs.ClockSkew())
 	known, isKnown := cs.table.find(c.ID)
 	switch {
 	case !isKnown && !c.State.Finished() && time.Since(c.Expires) >= ringingRetention:

@@ -212,7 +212,8 @@ func (s *simulation) checkNoneWasDropped() {
 
 func (s *simulation) start(n *simpeers.Node) {
 	calls := New(n.Ctx, Config{
-		Hub: n.Hub, Store: simulatedStore{s, n}, Grace: grace, Access: testaccess.Guard(), Clear: func(string) {},
+		ClockSkew: func() time.Duration { return 0 },
+		Hub:       n.Hub, Store: simulatedStore{s, n}, Grace: grace, Access: testaccess.Guard(), Clear: func(string) {},
 		Tasks: n.Tasks, Log: slog.New(slog.DiscardHandler),
 		Counts: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "calls"}, []string{"state"}),
 	})

@@ -62,6 +62,16 @@ type Call struct {
 	Invitation *Invitation `json:",omitempty"`
 }
 
+// Shifted returns the call with its times on a clock that is ahead by d. Nodes hold calls on their own clock, and
+// exchange them on the cluster's.
+func (c Call) Shifted(d time.Duration) Call {
+	c.Expires = c.Expires.Add(d)
+	if c.AnsweredAt != 0 {
+		c.AnsweredAt += d.Milliseconds()
+	}
+	return c
+}
+
 // endsRoom reports whether the call is over and nobody may stay in its room.
 func (c Call) endsRoom() bool { return c.State.Finished() && !c.Grown && c.Invitation == nil }
 

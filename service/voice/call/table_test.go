@@ -142,8 +142,9 @@ func TestEarlyConnectDoesNotSuppressCallAnnouncement(t *testing.T) {
 		hub := online.NewHub(ctx,
 			online.Config{Nodes: cluster.Standalone(node.Process{Name: "test"}), Tasks: all, Log: log})
 		calls := New(ctx, Config{
-			Access: testaccess.Guard(),
-			Hub:    hub, Store: shared, Grace: time.Minute, Clear: func(string) {}, Tasks: all,
+			ClockSkew: func() time.Duration { return 0 },
+			Access:    testaccess.Guard(),
+			Hub:       hub, Store: shared, Grace: time.Minute, Clear: func(string) {}, Tasks: all,
 			Counts: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "calls"}, []string{"state"}), Log: log,
 		})
 		connect := func(user string) (notified *frameCounter, found int) {

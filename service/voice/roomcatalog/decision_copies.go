@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	// kindUnsavedDecision carries a decisionCopy. Nodes of v0.1.0 ignore it.
+	// kindUnsavedDecision carries a decisionCopy.
 	kindUnsavedDecision = "room decision unsaved"
 	// copyDelay is how long a decision waits for the database before the other nodes get a copy.
 	copyDelay = time.Second

@@ -12,6 +12,7 @@
 //	chat_log, chat_invariants                  a client's message list, and checks of the history
 //	chaos, chaos_faults, chaos_invariants      seeded faults (-seed) and invariants
 //	upgrade                                    rolling upgrade (`make upgrade`)
+//	scale, crowd                               thousands of rooms (`make bench-cluster`)
 //	bounds                                     repetitions, limits and measurements
 //
 // This package must not import the server's packages.

@@ -117,6 +117,20 @@ func await[T any](p *Process, said <-chan T, timeout time.Duration) (what T, err
 // ID is the process id.
 func (p *Process) ID() int { return p.cmd.Process.Pid }
 
+// CPUTime returns the user and system time that the process has used, in steps of 10 ms. It needs Linux.
+func (p *Process) CPUTime() time.Duration {
+	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", p.ID()))
+	if err != nil {
+		<-p.ended
+		return p.cmd.ProcessState.UserTime() + p.cmd.ProcessState.SystemTime()
+	}
+	// utime and stime are fields 14 and 15 of proc_pid_stat(5), and field 3 follows the command's name.
+	fields := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:]))
+	var user, system time.Duration
+	_, _ = fmt.Sscan(fields[14-3]+" "+fields[15-3], &user, &system) // the kernel writes numbers
+	return (user + system) * 10 * time.Millisecond
+}
+
 // Signal sends a signal, and after SIGSTOP waits until it has taken effect. A process that has ended already is no error.
 func (p *Process) Signal(s syscall.Signal) error {
 	if err := p.cmd.Process.Signal(s); err != nil && !errors.Is(err, os.ErrProcessDone) {

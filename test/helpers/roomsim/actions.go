@@ -15,7 +15,7 @@ type action struct {
 
 	by      *Session
 	model   *room.Room       // as the session's node has it
-	target  room.Participant // some participant
+	target  room.Participant // of the step's object, if it has one
 	choice  int
 	on      bool
 	unique  string
@@ -23,49 +23,62 @@ type action struct {
 	may     map[string]string // what it may also cause
 }
 
-// act runs a step that is a command kind.
-func (w *world) act(step Step) {
-	kind := replica.Kind(step.Op)
-	if kind == replica.Join {
-		if node := step.B % w.script.Nodes; !w.down[node] {
-			w.join(step.A%users, node, step.C%4 > 0)
+// act runs a user's step.
+func (w *world) act(user int, step Step) {
+	if step.Verb == joins || step.Verb == opensDevice {
+		if node := nodeNumber(step.Object); !w.down[node] {
+			w.join(user, node, step.Verb == joins)
 		}
 		return
 	}
-	var live []*Session
-	for _, s := range w.current {
-		if s != nil && s.isLive() {
-			live = append(live, s)
+	w.actOn(w.current[user], step)
+}
+
+// otherDeviceOf returns a live session of a user that is not their newest, or nil. A partition hides one from the other.
+func (w *world) otherDeviceOf(user string) *Session {
+	for _, s := range w.sessions {
+		if s.Who.User == user && s.isLive() && w.current[s.User] != s {
+			return s
 		}
 	}
-	if len(live) == 0 {
-		return
-	}
-	s := live[step.A%len(live)]
-	switch state := w.Inspect(s.Node).Replica; {
-	case state == nil || state.Room().Len() == 0:
-	case kind == replica.Leave:
-		w.log("%s leaves", s.ID)
+	return nil
+}
+
+func (w *world) actOn(s *Session, step Step) {
+	v, known := variants()[step.Verb]
+	switch {
+	case !known:
+		w.fail("unknown step %q", step)
+	case s == nil || !s.isLive() || w.Inspect(s.Node).Replica == nil:
+	case v.kind == replica.Leave:
 		s.ended, s.endedAt = true, w.Now()
 		w.Leave(s)
-	case kind == replica.Disconnect:
-		w.log("%s disconnects", s.ID)
+	case v.kind == replica.Disconnect:
 		s.disconnected = true
 		w.Disconnect(s)
 	default:
-		w.serial++
-		people := state.Room().Participants()
-		a := &action{
-			Command: replica.Command{Kind: kind}, by: s, model: state.Room(), target: people[step.B%len(people)],
-			choice: step.C / 2, on: step.C%2 == 0, unique: strconv.Itoa(w.serial),
-			promise: make(map[string]string), may: make(map[string]string),
-		}
-		if err := a.fill(w.Now()); err != nil {
-			w.fail("%w", err)
-		} else if a.Kind != "" {
-			w.submit(a)
-		}
+		w.command(s, v, step.Object)
 	}
+}
+
+func (w *world) command(s *Session, v variant, object string) {
+	model := w.Inspect(s.Node).Replica.Room()
+	target, isSeated := model.ByUser(object)
+	if model.Len() == 0 || v.hasTarget() && !isSeated {
+		return
+	}
+	target.User = object
+	w.serial++
+	a := &action{
+		Command: replica.Command{Kind: v.kind}, by: s, model: model, target: target,
+		choice: v.choice, on: v.on, unique: strconv.Itoa(w.serial),
+		promise: make(map[string]string), may: make(map[string]string),
+	}
+	if err := a.fill(w.Now()); err != nil {
+		w.fail("%w", err)
+		return
+	}
+	w.submit(a)
 }
 
 func (w *world) submit(a *action) {
@@ -107,7 +120,7 @@ func (a *action) fill(now time.Time) error {
 	case replica.Moderate:
 		a.moderate()
 	case replica.Override:
-		user := userName(a.choice % users)
+		user := a.target.User
 		state := map[bool]room.ModerationState{true: room.StateBanned, false: room.StateUnbanned}[a.on]
 		a.Override = &room.RoleOverride{Decision: room.Decision{User: user, State: state, Time: now}}
 		a.may["ban of "+user] = flag(a.on) // it is void if the room has a decision with a later time
@@ -154,10 +167,8 @@ func (a *action) fill(now time.Time) error {
 	case replica.Configure:
 		a.Settings = &replica.Settings{Guests: true}
 	case replica.Adopt:
-		a.Diverged = &replica.Diverged{Version: a.model.Info().Version}
+		a.Adoption = &replica.Adoption{Version: a.model.Info().Version}
 	case replica.Expire, replica.Return:
-	case replica.Join, replica.Leave, replica.Disconnect, replica.DisconnectNode: // caused by sessions and faults
-		a.Kind = ""
 	default:
 		return fmt.Errorf("the simulation cannot generate the command %q", a.Kind)
 	}
@@ -169,6 +180,7 @@ func (a *action) update(self string) {
 	switch a.choice % 6 {
 	case 0:
 		a.Change.Muted, a.promise[self+".muted"] = &a.on, flag(a.on)
+		a.by.askedToUnmute = a.by.askedToUnmute || !a.on
 	case 1:
 		a.Change.Hand, a.promise[self+".hand"] = &a.on, flag(a.on)
 	case 2:

@@ -16,13 +16,13 @@ func (w *world) checkConverged() {
 		w.sleep(20 * time.Millisecond)
 	}
 	var state *replica.Replica
-	owners, replicas := 0, 0
+	owner, owners, replicas := 0, 0, 0
 	for _, n := range w.running() {
 		node := w.Inspect(n)
 		if node.Replica == nil || !node.Owns {
 			continue
 		}
-		state, owners = node.Replica.Clone(), owners+1
+		state, owner, owners = node.Replica.Clone(), n, owners+1
 	}
 	live := slices.DeleteFunc(slices.Clone(w.sessions), func(s *Session) bool { return !s.isLive() })
 	if owners > 1 || owners == 0 && len(live) > 0 {
@@ -41,6 +41,7 @@ func (w *world) checkConverged() {
 		}
 	}
 	w.checkSeats(state, live)
+	w.checkRelays(owner, live)
 	for _, s := range live {
 		w.checkView(s, state.Room())
 	}
@@ -160,7 +161,6 @@ func (w *world) checkSettles() {
 	if w.degraded || w.hasDistantNodes() {
 		return
 	}
-	w.log("hold")
 	epochs := func() (all []uint64) {
 		for _, n := range w.running() {
 			all = append(all, w.Inspect(n).Epoch)

@@ -92,8 +92,8 @@ func (l *ledger) check(model *room.Room) error {
 			}
 		}
 		if last != nil && !slices.ContainsFunc(l.writes[fact], func(w *write) bool {
-			return !w.void && matches(w.value, found[fact]) &&
-				(w.ended.IsZero() || !w.ended.Add(clockSkew).Before(last.began) || wins(fact, w.value))
+			mayBeLater := w.ended.IsZero() || !w.ended.Add(clockSkew).Before(last.began)
+			return !w.void && matches(w.value, found[fact]) && (mayBeLater || wins(fact, w, last))
 		}) {
 			return fmt.Errorf("%s is %q, although %s has set it to %q at %s", fact, found[fact], last.by.ID, last.value,
 				last.began.UTC().Format("04:05.000"))
@@ -106,9 +106,11 @@ func matches(written, found string) bool {
 	return written == anything || written == found || written == string(room.Speaker) && found == string(room.Host)
 }
 
-// wins reports whether a value is a restriction, which also beats a later write that did not know of it.
-func wins(fact, value string) bool {
-	return strings.HasSuffix(fact, ".role") && value == string(room.Listener)
+// wins reports whether a write also beats a later one that did not know of it: a demotion, or a newer device's mute.
+func wins(fact string, w, later *write) bool {
+	isNewerDevice := w.by.User == later.by.User && w.by.began.After(later.by.began)
+	return strings.HasSuffix(fact, ".role") && w.value == string(room.Listener) ||
+		strings.HasSuffix(fact, ".muted") && w.value == "on" && isNewerDevice
 }
 
 // fieldsOf returns the facts that are reset with each new participant of a user.

@@ -5,90 +5,70 @@ package roomsim
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"strings"
-
-	"hubbub/room/replica"
+	"time"
 )
 
-// Step is a fault or a command kind, and the milliseconds that pass after it. Its arguments select among what exists
-// when it runs, so a script stays valid without any of its steps.
+// Step is a user's action or a fault, and the time that passes after it. A step whose user is not in the room, or whose
+// node is down, does nothing, so a script stays valid without any of its steps.
 type Step struct {
-	Op      string
-	A, B, C int
-	Wait    int
+	Subject string // a user or a node; "network" for a fault of all links
+	Verb    string
+	Object  string // a user, a node or a duration, if the verb has one
+	Wait    time.Duration
+
+	draw *draw // of a generated step, whose other fields depend on what exists when it runs
 }
 
 // Script is one history.
 type Script struct {
-	Seed      uint64 // of the network's delays and of IDs
+	Seed      uint64 // of the network's delays and of IDs. With an even one, ana is a host by her token
 	Nodes     int
 	Encrypted bool
 	Steps     []Step
+	// Expected holds the lines of [Result.Outcome] that no delay may change.
+	Expected []string
 }
 
-const users = 6
+const (
+	headerFormat = "seed %d nodes %d encrypted %t"
+	separator    = "----" // between the steps and the expected outcome
+	waitMark     = ", wait "
+)
 
-// Generate returns the script of a seed. Each script uses only some of the faults and kinds, which reaches states that
-// the full mix hides (Groce et al., "Swarm Testing", 2012).
-func Generate(seed uint64) Script {
-	r := rand.New(rand.NewPCG(seed, 1))
-	s := Script{Seed: seed, Nodes: []int{2, 3, 3, 3, 4}[r.IntN(5)], Encrypted: r.IntN(8) == 0}
-	faults := []string{"heal"}
-	for _, fault := range []string{"isolate", "cut", "mute", "pause", "crash", "drain", "degrade", "hold"} {
-		if r.IntN(2) == 0 {
-			faults = append(faults, fault)
-		}
+// String returns the line that a script has for the step.
+func (s Step) String() string {
+	line := strings.TrimSpace(s.Subject + " " + s.Verb + " " + s.Object)
+	if s.Wait > 0 {
+		line += waitMark + s.Wait.String()
 	}
-	actions := []string{string(replica.Join), string(replica.Chat), string(replica.Moderate)}
-	for _, kind := range replica.Kinds() {
-		if r.IntN(3) == 0 {
-			actions = append(actions, string(kind))
-		}
-	}
-	actions = append(actions, actions[:3]...)
-	waits := []int{0, 0, 1, 3, 20, 20, 100, 300, 300, 700, 1500, 1500, 4000}
-	if r.IntN(3) == 0 {
-		waits = append(waits, 25_000)
-	}
-	add := func(op string, wait int) {
-		s.Steps = append(s.Steps, Step{op, r.IntN(60), r.IntN(60), r.IntN(60), wait})
-	}
-	for range 1 + r.IntN(4) {
-		add(string(replica.Join), 300)
-	}
-	for range 8 + r.IntN(30) {
-		ops := actions
-		if r.IntN(4) == 0 {
-			ops = faults
-		}
-		add(ops[r.IntN(len(ops))], waits[r.IntN(len(waits))])
-	}
-	return s
+	return line
 }
-
-const headerFormat, stepFormat = "seed %d nodes %d encrypted %t", "%s %d %d %d wait %d"
 
 // String returns the text that Parse reads.
 func (s Script) String() string {
-	text := fmt.Appendf(nil, headerFormat+"\n", s.Seed, s.Nodes, s.Encrypted)
+	lines := []string{fmt.Sprintf(headerFormat, s.Seed, s.Nodes, s.Encrypted)}
 	for _, step := range s.Steps {
-		text = fmt.Appendf(text, stepFormat+"\n", step.Op, step.A, step.B, step.C, step.Wait)
+		lines = append(lines, step.String())
 	}
-	return string(text)
+	return strings.Join(slices.Concat(lines, []string{separator}, s.Expected), "\n") + "\n"
 }
 
 // Parse reads a script. Lines that begin with # are comments.
 func Parse(text string) (s Script, err error) {
-	for line := range strings.Lines(text) {
+	steps, expected, _ := strings.Cut(text, separator+"\n")
+	for line := range strings.Lines(expected) {
+		s.Expected = append(s.Expected, strings.TrimSpace(line))
+	}
+	for line := range strings.Lines(steps) {
 		var step Step
 		switch {
 		case strings.HasPrefix(line, "#"):
 		case s.Nodes == 0:
 			_, err = fmt.Sscanf(line, headerFormat, &s.Seed, &s.Nodes, &s.Encrypted)
 		default:
-			_, err = fmt.Sscanf(line, stepFormat, &step.Op, &step.A, &step.B, &step.C, &step.Wait)
+			step, err = parseStep(strings.TrimSpace(line))
 			s.Steps = append(s.Steps, step)
 		}
 		if err != nil {
@@ -96,6 +76,16 @@ func Parse(text string) (s Script, err error) {
 		}
 	}
 	return s, nil
+}
+
+func parseStep(line string) (step Step, err error) {
+	action, wait, waits := strings.Cut(line, waitMark)
+	step.Subject, action, _ = strings.Cut(action, " ")
+	step.Verb, step.Object, _ = strings.Cut(action, " ")
+	if waits {
+		step.Wait, err = time.ParseDuration(wait)
+	}
+	return step, err
 }
 
 // Shrink removes steps for as long as the script fails.
@@ -117,4 +107,29 @@ func Shrink(s Script, fails func(Script) bool) Script {
 		}
 	}
 	return s
+}
+
+const users = 6
+
+func userName(user int) string { return [users]string{"ana", "ben", "cem", "dia", "eli", "fay"}[user] }
+
+// userNumber returns -1 for any other name.
+func userNumber(name string) int {
+	for user := range users {
+		if userName(user) == name {
+			return user
+		}
+	}
+	return -1
+}
+
+// NodeName returns the name that scripts have for a node.
+func NodeName(node int) string { return fmt.Sprint("n", node) }
+
+// nodeNumber returns -1 for any other name.
+func nodeNumber(name string) (node int) {
+	if _, err := fmt.Sscanf(name, "n%d", &node); err != nil {
+		return -1
+	}
+	return node
 }

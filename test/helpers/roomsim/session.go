@@ -25,6 +25,8 @@ type Session struct {
 	lost                   bool      // its node has stopped
 	disconnected           bool
 	ended                  bool
+	wasMuted               bool // at the last check
+	askedToUnmute          bool
 
 	version, merges int
 	roster          map[string]room.Participant

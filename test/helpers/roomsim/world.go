@@ -2,7 +2,9 @@ package roomsim
 
 import (
 	"fmt"
+	"runtime/debug"
 	"slices"
+	"strings"
 	"time"
 
 	"hubbub/room"
@@ -44,6 +46,7 @@ type Node struct {
 	Owns    bool
 	Epoch   uint64 // of the claim that it knows
 	Needed  bool   // a drain has to wait
+	Relays  []int  // the nodes with which it exchanges audio
 }
 
 // calmPeriod is how long after the last fault all nodes must agree, and a second node must have everything.
@@ -73,25 +76,64 @@ type world struct {
 	stoppedAt   time.Time // when a node last stopped or started
 }
 
-// Run plays a script, heals all faults, and returns the first broken guarantee. trace may be nil.
-func Run(c Cluster, s Script, trace func(format string, args ...any)) error {
+// Run plays a script, and heals all faults. trace may be nil.
+func Run(c Cluster, s Script, trace func(format string, args ...any)) (result Result) {
 	w := &world{
 		Cluster: c, script: s, trace: trace, ledger: ledger{writes: make(map[string][]*write)},
 		down: make([]bool, s.Nodes), pausedUntil: make([]time.Time, s.Nodes), cuts: make(map[[2]int]bool),
 	}
-	for _, step := range s.Steps {
-		if !w.fault(step) {
-			w.act(step)
+	defer func() { // a cluster reports by panicking
+		if r := recover(); r != nil {
+			result.Err = fmt.Errorf("panic: %v\n%s", r, debug.Stack())
 		}
-		w.sleep(time.Duration(step.Wait) * time.Millisecond)
+	}()
+	result.Played = s
+	played := &result.Played
+	played.Steps = nil
+	for _, step := range s.Steps {
+		wait := step.Wait
+		if step.draw != nil {
+			step = w.resolve(step.draw)
+		}
+		if step.Subject != "" {
+			step.Wait = 0
+			played.Steps = append(played.Steps, step)
+			w.run(step)
+		}
+		if last := len(played.Steps) - 1; last >= 0 {
+			played.Steps[last].Wait += wait
+		}
+		w.sleep(wait)
 		if w.failure != nil {
-			return w.failure
+			return Result{Played: *played, Err: w.failure}
 		}
 	}
 	w.heal()
 	w.sleep(w.calmFrom.Add(calmPeriod).Sub(w.Now()))
 	w.checkConverged()
-	return w.failure
+	return Result{Played: *played, Outcome: w.outcome(), Err: w.failure}
+}
+
+func (w *world) run(step Step) {
+	w.log("> %s", step)
+	switch user, node := userNumber(step.Subject), nodeNumber(step.Subject); {
+	case user >= 0:
+		w.act(user, step)
+	case strings.HasSuffix(step.Subject, otherDevice):
+		w.actOn(w.otherDeviceOf(strings.TrimSuffix(step.Subject, otherDevice)), step)
+	case node >= 0:
+		w.fault(node, step)
+	case step.Verb == "heals":
+		w.heal()
+	case step.Verb == "degrades":
+		w.disturb(0)
+		w.degraded = true
+		w.Degrade(true)
+	case step.Verb == "holds":
+		w.checkSettles()
+	default:
+		w.fail("unknown step %q", step)
+	}
 }
 
 func (w *world) log(format string, args ...any) {
@@ -116,6 +158,7 @@ func (w *world) sleep(d time.Duration) {
 			}
 		}
 	}
+	w.checkAudience()
 	var open []time.Time
 	for _, n := range w.running() {
 		if state := w.Inspect(n).Replica; state != nil {
@@ -156,57 +199,44 @@ func (w *world) disturb(d time.Duration) {
 	}
 }
 
-// fault runs a step, unless it is a user's action.
-func (w *world) fault(step Step) bool {
-	n := w.script.Nodes
-	a := step.A % n
-	b := (a + 1 + step.B%(n-1)) % n
-	switch step.Op {
-	case "heal":
-		w.heal()
-	case "isolate":
-		for other := range n {
-			w.cut(a, other)
-			w.cut(other, a)
+func (w *world) fault(node int, step Step) {
+	peer := nodeNumber(step.Object)
+	switch step.Verb {
+	case isIsolated:
+		for other := range w.script.Nodes {
+			w.cut(node, other)
+			w.cut(other, node)
 		}
-	case "cut":
-		w.cut(a, b)
-		w.cut(b, a)
-	case "mute":
-		w.cut(a, b)
-	case "degrade":
-		w.log("the network degrades")
-		w.disturb(0)
-		w.degraded = true
-		w.Degrade(true)
-	case "pause":
-		if d := time.Duration([]int{400, 1500, 1500, 3000, 8000, 30_000}[step.C%6]) * time.Millisecond; w.isUp(a) {
-			w.log("node %d pauses for %s", a, d)
-			w.disturb(d)
-			w.pausedUntil[a] = w.Now().Add(d)
-			w.Pause(a, d)
+	case losesLink:
+		w.cut(node, peer)
+		w.cut(peer, node)
+	case cannotSend:
+		w.cut(node, peer)
+	case pauses:
+		if length, err := time.ParseDuration(step.Object); err != nil {
+			w.fail("%w", err)
+		} else if w.isUp(node) {
+			w.disturb(length)
+			w.pausedUntil[node] = w.Now().Add(length)
+			w.Pause(node, length)
 		}
-	case "crash":
-		if w.isUp(a) {
-			w.crash(a, step.C)
+	case crashes:
+		if w.isUp(node) {
+			w.crash(node, peer)
 		}
-	case "drain":
-		if w.isUp(a) && w.isUp(b) {
-			w.drain(a, b)
+	case drains:
+		if w.isUp(node) && w.isUp(peer) {
+			w.drain(node, peer)
 		}
-	case "hold":
-		w.checkSettles()
 	default:
-		return false
+		w.fail("unknown step %q", step)
 	}
-	return true
 }
 
 func (w *world) isUp(node int) bool { return !w.down[node] && !w.isPaused(node) }
 
 func (w *world) cut(from, to int) {
 	if from != to {
-		w.log("cut %d to %d", from, to)
 		w.disturb(0)
 		w.cuts[[2]int{from, to}] = true
 		w.Cut(from, to, true)
@@ -234,13 +264,13 @@ func (w *world) heal() {
 	w.Degrade(false)
 }
 
-// crash kills a node. Depending on choice, its users resume on another one.
-func (w *world) crash(node, choice int) {
-	w.log("node %d crashes", node)
+// crash kills a node. Its users resume on refuge and the nodes after it, if that is running.
+func (w *world) crash(node, refuge int) {
 	wasCalm := w.isCalm()
 	orphans := w.stop(node, true)
 	others := slices.DeleteFunc(w.running(), w.isPaused)
-	if len(others) == 0 || choice%4 == 0 {
+	choice := slices.Index(others, refuge)
+	if choice < 0 {
 		return
 	}
 	w.sleep(200 * time.Millisecond)
@@ -277,7 +307,6 @@ func (w *world) stop(node int, abrupt bool) (orphans []*Session) {
 
 // drain moves a node's users to another one, and stops it when it is no longer needed or after a timeout.
 func (w *world) drain(node, to int) {
-	w.log("node %d drains", node)
 	wasCalm := w.isCalm()
 	w.Drain(node)
 	var moves [][2]*Session
@@ -379,5 +408,3 @@ func (w *world) keyAt(node int) string {
 	}
 	return "first key"
 }
-
-func userName(user int) string { return [users]string{"ana", "ben", "cem", "dia", "eli", "fay"}[user] }

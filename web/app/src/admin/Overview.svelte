@@ -39,12 +39,14 @@
   {@const buffered = nodes.reduce((sum, node) => sum + (node.buffered ?? 0), 0)}
   {@const unreachable = [...new Set(nodes.flatMap((node) => node.unreachable ?? []))]}
   {@const split = new Set(nodes.flatMap((node) => node.dataId ?? [])).size > 1}
+  {@const skew = Math.max(...nodes.map((node) => Math.abs(node.clockSkew ?? 0)))}
   <div class="alarms" data-testid="admin-alarms">
     <FormError text={storage.diskFull ? health.overview.diskFull : ""} />
     <FormError text={buffered > 0 ? health.overview.buffered(buffered) : ""} />
     <FormError text={unreachable.includes("redis") ? health.overview.redisDown : ""} />
     <FormError text={unreachable.includes("s3") ? health.overview.s3Down : ""} />
     <FormError text={split ? health.overview.split : ""} />
+    <FormError text={skew > 0 ? health.overview.clocksDiffer : ""} />
   </div>
   {@const fallback = describeFallback(nodes, health.overview)}
   {#if fallback}<p data-testid="admin-fallback">{fallback}</p>{/if}
@@ -79,6 +81,7 @@
         language.t.admin.rooms.participants(node.participants),
         ...(node.started ? [t.started(ago(node.started))] : []),
         ...(split && node.dataId ? [health.overview.dataId(node.dataId)] : []),
+        ...(node.clockSkew ? [health.overview.clockSkew(Math.round(node.clockSkew / 1000))] : []),
       ]}
       {@render row(node.name, t.node[node.state], node.state === "unknown", [facts.join(" · ")])}
     {/each}

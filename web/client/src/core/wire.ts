@@ -1532,6 +1532,11 @@ export interface NodeStatus {
   readonly unreachable?: readonly string[];
   /** Equal on nodes that use the same database and bucket. Absent while unknown. */
   readonly dataId?: string;
+  /**
+   * How many milliseconds the node's clock is ahead of the median of all nodes. Absent within one
+   * second.
+   */
+  readonly clockSkew?: number;
   /** Unix time in milliseconds. */
   readonly started?: number;
   /** Absent if the node did not respond, or runs an older release. */

@@ -78,6 +78,8 @@ export const health = {
     portsOpen: "Other users reach the media ports, so these users’ networks block them.",
     split: "The nodes use different databases or buckets, so users see different data. Compare their settings.",
     dataId: (id: string) => `data ID ${id}`,
+    clocksDiffer: "The nodes’ clocks differ. Synchronize them, for example with NTP.",
+    clockSkew: (seconds: number) => `clock ${Math.abs(seconds)} s ${seconds > 0 ? "ahead" : "behind"}`,
     restore: "Pending restore",
     expires: (when: string) => `Expires ${when}`,
     next: (when: string) => `Next backup: ${when}`,

@@ -66,6 +66,8 @@ export const health: typeof en.health = {
     portsOpen: "其他用户可以连上媒体端口，因此是这些用户的网络阻止了连接。",
     split: "各节点使用了不同的数据库或存储桶，用户看到的数据不一致。请核对各节点的配置。",
     dataId: (id) => `数据 ID ${id}`,
+    clocksDiffer: "各节点的时钟不一致。请同步时钟，例如使用 NTP。",
+    clockSkew: (seconds) => `时钟${seconds > 0 ? "快" : "慢"} ${Math.abs(seconds)} 秒`,
     restore: "待执行的恢复",
     expires: (when) => `失效时间：${when}`,
     next: (when) => `下次备份：${when}`,
