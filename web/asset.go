@@ -168,7 +168,8 @@ func (a *asset) serve(w http.ResponseWriter, r *http.Request) {
 		header.Add("Vary", "Accept-Encoding")
 		if accepts(r.Header, "gzip") {
 			header.Set("Content-Encoding", "gzip")
-			body, etag = inMemory(gzipped), etag+"-gzip" // another representation needs another strong tag (RFC 9110, 8.8.3.3)
+			// Another representation needs another strong tag (RFC 9110, 8.8.3.3).
+			body, etag = inMemory(gzipped), etag+"-gzip"
 		}
 	}
 	header.Set("ETag", `"`+etag+`"`)

@@ -67,7 +67,8 @@ func (r *liveRoom) configure() {
 		// They were stored on another side of a partition.
 		r.post(&request{command: replica.Command{Kind: replica.Adopt, Adoption: &replica.Adoption{Rules: missing}}})
 	}
-	if limit := r.rooms.cfg.Quality; limit != latest.QualityLimit() && node.AllHave(r.rooms.nodes.Others(), node.GroupCalls) {
+	limit := r.rooms.cfg.Quality
+	if limit != latest.QualityLimit() && node.AllHave(r.rooms.nodes.Others(), node.GroupCalls) {
 		settings.Quality = &limit
 	}
 	if settings != latest.Settings() || wasDeleted {

@@ -166,7 +166,8 @@ func (c *realCluster) Pause(node int, d time.Duration) {
 func (c *realCluster) Drain(node int) {
 	rooms := c.nodes[node].rooms
 	rooms.nodes.SetDraining()
-	rooms.cfg.Tasks.Go(func() { task.Every(rooms.ctx, 50*time.Millisecond, func() { rooms.HandOver(rooms.ctx, false) }) })
+	handOver := func() { rooms.HandOver(rooms.ctx, false) }
+	rooms.cfg.Tasks.Go(func() { task.Every(rooms.ctx, 50*time.Millisecond, handOver) })
 	c.Sleep(0)
 }
 

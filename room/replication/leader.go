@@ -150,7 +150,8 @@ func (l *leader) advanceTakeover() bool {
 	t := l.takeover
 	isBehind := func(p node.Process) bool { return l.followerOf(p) == nil }
 	isAhead := func(f *follower) bool { return !f.contained }
-	mayLackEntries := t.surveying || slices.ContainsFunc(t.awaited, isBehind) || slices.ContainsFunc(l.followers, isAhead)
+	mayLackEntries := t.surveying || slices.ContainsFunc(t.awaited, isBehind) ||
+		slices.ContainsFunc(l.followers, isAhead)
 	if mayLackEntries && !l.due(t.until) {
 		return false
 	}

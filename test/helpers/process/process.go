@@ -126,9 +126,9 @@ func (p *Process) CPUTime() time.Duration {
 	}
 	// utime and stime are fields 14 and 15 of proc_pid_stat(5), and field 3 follows the command's name.
 	fields := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:]))
-	var user, system time.Duration
+	var user, system int64
 	_, _ = fmt.Sscan(fields[14-3]+" "+fields[15-3], &user, &system) // the kernel writes numbers
-	return (user + system) * 10 * time.Millisecond
+	return time.Duration(user+system) * 10 * time.Millisecond
 }
 
 // Signal sends a signal, and after SIGSTOP waits until it has taken effect. A process that has ended already is no error.

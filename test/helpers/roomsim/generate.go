@@ -35,13 +35,13 @@ func Generate(seed uint64) Script {
 		}
 	}
 	actions = append(actions, actions[:3]...)
-	waits := []time.Duration{0, 0, 1, 3, 20, 20, 100, 300, 300, 700, 1500, 1500, 4000}
+	waits := []int{0, 0, 1, 3, 20, 20, 100, 300, 300, 700, 1500, 1500, 4000}
 	if r.IntN(3) == 0 {
 		waits = append(waits, 25_000)
 	}
-	add := func(op string, wait time.Duration) {
+	add := func(op string, waitMs int) {
 		d := &draw{op, r.IntN(drawRange), r.IntN(drawRange), r.IntN(drawRange)}
-		s.Steps = append(s.Steps, Step{draw: d, Wait: wait * time.Millisecond})
+		s.Steps = append(s.Steps, Step{draw: d, Wait: time.Duration(waitMs) * time.Millisecond})
 	}
 	for range 1 + r.IntN(4) {
 		add(string(replica.Join), 300)
@@ -72,7 +72,8 @@ func (w *world) resolve(d *draw) Step {
 	case "drain":
 		return Step{Subject: a, Verb: drains, Object: b}
 	case "pause":
-		length := []time.Duration{400, 1500, 1500, 3000, 8000, 30_000}[d.variant%6] * time.Millisecond
+		lengthMs := []int{400, 1500, 1500, 3000, 8000, 30_000}[d.variant%6]
+		length := time.Duration(lengthMs) * time.Millisecond
 		return Step{Subject: a, Verb: pauses, Object: length.String()}
 	case "crash":
 		return Step{Subject: a, Verb: crashes, Object: w.refugeFrom(d.subject%n, d.variant)}
