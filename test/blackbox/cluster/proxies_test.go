@@ -150,6 +150,39 @@ func TestProxiesSkipDrainingAndDeadNodes(t *testing.T) {
 	})
 }
 
+func TestProxiesUseARestartedNodeAgain(t *testing.T) {
+	t.Parallel()
+	eachProxy(t, func(t *testing.T, start proxyStarter) {
+		hasHealthChecks := strings.HasSuffix(t.Name(), "caddy")
+		c := startCluster(t, clusterConfig{nodes: 2})
+		restarted, other := c.members[0], c.members[1]
+		p := start(c, proxyConfig{host: proxyHost}, restarted.httpAddress(), other.httpAddress())
+		connect := func() (node string) {
+			wait.Until(t, "a client connects", func() bool {
+				user := token(t, testclient.Unique("ada"), "speaker")
+				hello, err := p.join(t, c.local.Host(clientHost), user, testclient.Unique("room"), nil)
+				if errors.Is(err, errHandshake) && hasHealthChecks {
+					return false
+				}
+				require.NoError(t, err)
+				node = hello.Node
+				return true
+			})
+			return node
+		}
+		restarted.drain(t)
+		for range 2 { // the proxy tries the stopped node at least once
+			require.Equal(t, other.name, connect())
+		}
+		c.startAgain(t, restarted)
+		require.NoError(t, c.awaitConvergence())
+		require.NoError(t, other.Kill())
+		for range 5 {
+			assert.Equal(t, restarted.name, connect())
+		}
+	})
+}
+
 // TestStandaloneBehindProxyNeedsOnlyPublicURL follows the examples for an existing proxy.
 func TestStandaloneBehindProxyNeedsOnlyPublicURL(t *testing.T) {
 	t.Parallel()

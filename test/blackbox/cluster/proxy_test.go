@@ -40,6 +40,8 @@ const (
 	unpacked = "../../../.cache/"
 	// proxyName is what the examples call the service.
 	proxyName = "voice.example.org"
+	// nodesInExample is the number of nodes that deploy/nginx.conf lists.
+	nodesInExample = 3
 )
 
 // proxy is a reverse proxy configured from deploy/.
@@ -169,12 +171,14 @@ func startNginx(t *testing.T, command string, c *cluster, cfg proxyConfig, nodes
 		)
 		return p
 	}
-	upstream := ""
-	for _, n := range nodes {
-		upstream += fmt.Sprintf("    server %s;\n", n)
-	}
 	conf := readExample(t, "nginx.conf")
-	conf.edit(`^( +server node\d.*\n)+`, upstream)
+	for i := range nodesInExample {
+		if i < len(nodes) {
+			conf.edit(fmt.Sprintf(`node%d:8080`, i+1), nodes[i])
+		} else {
+			conf.edit(fmt.Sprintf(`^ +server node%d:.*\n`, i+1), "")
+		}
+	}
 	if cfg.behindProxy {
 		conf.uncomment("set_real_ip_from  203.0.113.0/24;")
 		conf.uncomment("real_ip_header    X-Forwarded-For;")
