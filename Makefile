@@ -20,6 +20,7 @@ GO_TESTS ?=
 VIEWS ?=
 E2E ?=
 E2E_FIREFOX ?=
+PYTEST ?=
 # The tier whose tests a single target such as test-go or e2e runs: core, ci or all. See docs/contribute/testing.md.
 TIER ?= core
 ifeq ($(filter core ci all,$(TIER)),)
@@ -64,6 +65,11 @@ BUILDVCS := $(shell git rev-parse HEAD >/dev/null 2>&1 && echo true || echo fals
 # Test runs end with the wall and CPU time of each step.
 STEP := $(CURDIR)/scripts/step
 
+# Python 3.11 or newer. Only the Python package needs it.
+export PYTHON ?= python3
+PYTHON_TOOLS := $(CURDIR)/.cache/python/bin
+PYTHON_STAMP := .cache/python/installed
+
 NPM_STAMP := web/node_modules/.package-lock.json
 PAGE := web/dist/app/index.html
 PAGE_SOURCES := $(shell find web/app web/client -type f -not -path '*/node_modules/*' -not -path '*/dist/*' -not -path '*/.svelte-check/*')
@@ -101,7 +107,7 @@ install: ## Build: Install bin/hubbub, its systemd unit, man page and completion
 	DESTDIR="$(DESTDIR)" MANUAL=yes scripts/install bin/hubbub "$(PREFIX)"
 
 .PHONY: packages
-packages: $(PAGE) ## Build: Build archives, .deb, images and the npm package in bin/packages; ARCHS=amd64
+packages: $(PAGE) ## Build: Build archives, .deb, images and the npm and Python packages in bin/packages; ARCHS=amd64
 	BUILDVCS=$(BUILDVCS) scripts/packages
 
 .PHONY: release
@@ -145,15 +151,15 @@ tier-core:
 
 tier-ci:
 	$(MAKE) build
-	$(PARALLEL) test-deps lint-go lint-web
+	$(PARALLEL) test-deps lint-go lint-web lint-python
 	$(PARALLEL) test-go test-web
 	$(MAKE) test-race
-	$(MAKE) test-views e2e e2e-firefox
+	$(MAKE) test-python test-views e2e e2e-firefox
 
 tier-all:
 	$(PARALLEL) test-deps $(PAGE) compiled
 	$(PARALLEL) test-web test-race
-	$(MAKE) test-static test-model test-views e2e e2e-firefox e2e-webkit
+	$(MAKE) test-static test-model test-python test-views e2e e2e-firefox e2e-webkit
 
 .PHONY: test-static
 test-static: build
@@ -227,6 +233,10 @@ test-web: $(NPM_STAMP) ## Tests: TypeScript unit tests
 test-web-client: $(PAGE)
 	cd web && TEST_TIER=$(TIER) $(STEP) 'TypeScript tests of the client' npm test --workspace=client
 
+.PHONY: test-python
+test-python: build $(PYTHON_STAMP) ## Tests: The Python package, against the server; PYTEST='-k call' for some
+	cd python && $(STEP) 'Python tests' $(PYTHON_TOOLS)/pytest -q $(PYTEST)
+
 .PHONY: test-model
 test-model: build ## Tests: Search generated steps for an unnamed listener; MODEL_SEED=7 MODEL_SECONDS=600 for others
 	cd web/e2e && $(STEP) 'model test' npm run model
@@ -294,7 +304,7 @@ lint-tools: $(GOLANGCI) $(NPM_STAMP)
 
 .PHONY: lint
 lint: lint-tools ## Everyday: Run the linters, the type checkers and the format checks
-	$(MAKE) -j2 --output-sync TOGETHER=yes lint-go lint-web
+	$(MAKE) -j2 --output-sync TOGETHER=yes lint-go lint-web lint-python
 
 # `run` reports the files that the formatters would change, too. In CI it collects garbage less often, which saves about
 # a quarter of its CPU time and takes 6 GB of memory.
@@ -310,9 +320,15 @@ lint-web: $(NPM_STAMP)
 	cd web && $(STEP) Prettier npm run format:check
 	cd web && $(STEP) ESLint npm run lint
 
+.PHONY: lint-python
+lint-python: $(PYTHON_STAMP)
+	cd python && $(STEP) ruff $(PYTHON_TOOLS)/ruff check
+	cd python && $(STEP) 'ruff format' $(PYTHON_TOOLS)/ruff format --check
+	cd python && $(STEP) mypy $(PYTHON_TOOLS)/mypy
+
 .PHONY: fmt
-fmt: lint-tools ## Everyday: Format the Go and web code
-	$(MAKE) -j2 --output-sync TOGETHER=yes fmt-go fmt-web
+fmt: lint-tools ## Everyday: Format the Go, web and Python code
+	$(MAKE) -j2 --output-sync TOGETHER=yes fmt-go fmt-web fmt-python
 
 .PHONY: fmt-go
 fmt-go:
@@ -321,6 +337,10 @@ fmt-go:
 .PHONY: fmt-web
 fmt-web:
 	cd web && npm run format
+
+.PHONY: fmt-python
+fmt-python: $(PYTHON_STAMP)
+	cd python && $(PYTHON_TOOLS)/ruff format
 
 .PHONY: fuzz
 fuzz: ## Tests: Run property tests and the model test with new seeds, and each fuzz target for FUZZTIME (30s)
@@ -453,6 +473,13 @@ $(VERSITYGW):
 $(NPM_STAMP): web/package-lock.json
 	@command -v npm >/dev/null || { echo 'The web app needs Node 20.19 or newer and npm (the server alone: go build ./cmd/hubbub)' >&2; exit 1; }
 	cd web && $(STEP) 'npm ci' npm ci
+	@touch $@
+
+# On Debian, test-deps installs the venv module.
+$(PYTHON_STAMP): python/pyproject.toml python/requirements-dev.txt | $(if $(filter-out core,$(TIER)),test-deps)
+	$(PYTHON) -m venv --clear $(@D)
+	$(STEP) 'pip install' $(PYTHON_TOOLS)/pip install --quiet --no-compile --disable-pip-version-check \
+		-r python/requirements-dev.txt -e python
 	@touch $@
 
 $(PAGE): $(NPM_STAMP) $(PAGE_SOURCES)

@@ -19,6 +19,8 @@ var (
 	// snakeCase matches a span that is one name, such as a method, field, error reason or webhook event, with or
 	// without parameters.
 	snakeCase = regexp.MustCompile(`^([a-z][a-z.]*_[a-z0-9_.]*[a-z0-9])(?:$|:? *[{(]|: )`)
+	// pythonName matches an identifier, or a word of a string, in the Python client.
+	pythonName = regexp.MustCompile(`\w+`)
 )
 
 func TestExamplesCallExistingMethods(t *testing.T) {
@@ -59,6 +61,11 @@ func TestProtocolNamesExist(t *testing.T) {
 		for quoted := range strings.SplitSeq(prose.Read(t, file).Text, `"`) {
 			name, _, _ := strings.Cut(quoted, ",")
 			known[name[strings.LastIndexByte(name, '/')+1:]] = true
+		}
+	}
+	for _, file := range prose.Files(t, `^python/src/.*\.py$`) {
+		for _, name := range pythonName.FindAllString(prose.Read(t, file).Text, -1) {
+			known[name] = true
 		}
 	}
 	check := prose.Check(func(page prose.Page) (faults []prose.Fault) {
