@@ -147,6 +147,9 @@ func (d *Directory) resolve(ctx context.Context, q claimRequest) (Claim, error) 
 	wait, cancel := context.WithTimeout(ctx, d.limits.ready)
 	d.members.AwaitReady(wait)
 	cancel()
+	if d.members.IsRefused() {
+		return Claim{}, ErrNotMember
+	}
 	q.For, q.Boot = d.self.Name, d.self.Boot
 	d.mu.Lock()
 	d.requested[q.Room]++

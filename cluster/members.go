@@ -89,6 +89,7 @@ type Members struct {
 
 	readyOnce sync.Once     // closes ready
 	ready     chan struct{} // closed when this node is Ready
+	refused   atomic.Bool   // the last attempt to join has failed although a seed is running
 	closed    atomic.Bool
 	published node.Member // only used by publishChanges
 	publish   chan struct{}
@@ -202,6 +203,9 @@ func (m *Members) Ready() bool {
 		return false
 	}
 }
+
+// IsRefused reports whether a running cluster does not admit this node, for its key, name or release.
+func (m *Members) IsRefused() bool { return !m.Ready() && m.refused.Load() }
 
 func (m *Members) setReady() { m.readyOnce.Do(func() { close(m.ready) }) }
 

@@ -45,7 +45,8 @@ func (m *Members) discover(list *memberlist.Memberlist) {
 		if err := m.discoverOnce(list, &silent); err != nil && m.ctx.Err() == nil {
 			warning.Do(func() { m.log.Warn("failed to join cluster", "err", err) })
 		}
-		if !m.Ready() && time.Since(began) >= loneTimeout && !m.isAnySeedListening() {
+		m.refused.Store(!m.Ready() && m.isAnySeedListening())
+		if !m.Ready() && !m.IsRefused() && time.Since(began) >= loneTimeout {
 			m.log.Warn("no other node is running: serving alone until one responds")
 			m.setReady()
 		}

@@ -57,12 +57,14 @@ func TestNodeServesAloneOnlyIfNoSeedIsRunning(t *testing.T) {
 		stranger := cluster.addRefused(t, "stranger", first, bytes.Repeat([]byte{1}, 32))
 		namesake := cluster.addRefused(t, "first", first, testKey)
 		time.Sleep(4 * loneTimeout)
-		require.False(t, stranger.members.Ready(), "a node with another key")
-		require.False(t, namesake.members.Ready(), "a second node of one name")
+		require.True(t, stranger.members.IsRefused(), "a node with another key")
+		require.True(t, namesake.members.IsRefused(), "a second node of one name")
+		require.False(t, stranger.members.Ready() || namesake.members.Ready() || first.members.IsRefused())
 
 		first.kill()
 		time.Sleep(2 * loneTimeout)
 		require.True(t, stranger.members.Ready() && namesake.members.Ready(), "a survivor")
+		require.False(t, stranger.members.IsRefused())
 	})
 }
 

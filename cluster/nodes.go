@@ -201,6 +201,9 @@ func (n *Nodes) AwaitReady(ctx context.Context) {
 	}
 }
 
+// IsRefused reports whether a running cluster does not admit this node, whose rooms would then be separate copies.
+func (n *Nodes) IsRefused() bool { return !n.IsStandalone() && n.Members.IsRefused() }
+
 // SetDraining announces that this node is shutting down and takes no new rooms.
 func (n *Nodes) SetDraining() {
 	if !n.IsStandalone() {

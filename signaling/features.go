@@ -111,6 +111,8 @@ type Cluster interface {
 	ClockSkew() time.Duration
 	// IsLinked reports whether a process has sent this one anything within the link timeout.
 	IsLinked(p node.Process) bool
+	// IsRefused reports whether a running cluster does not admit this node. It does not block.
+	IsRefused() bool
 	// LastPause returns the latest pause of this process. It does not block.
 	LastPause() node.Pause
 	// SetDraining announces that this node is shutting down.

@@ -32,12 +32,20 @@ func TestNodeWithWrongClusterKeyIsRejected(t *testing.T) {
 	assert.False(t, stranger.ready(), "a node that could not join reports ready")
 	require.NoError(t, c.awaitConvergence(), "the other nodes know only each other")
 
-	// Neither cluster accepts the other's signatures. The foreign node is not ready and may refuse all clients.
-	assert.False(t, resumes(t, stranger, all[0].seat().Hello.Resume),
-		"the foreign node accepts the cluster's resume token")
-	if hello, err := stranger.try(t, client.ConnectParams{Token: token(t, "anyone", "speaker")}); err == nil {
-		assert.False(t, resumes(t, c.members[0], hello.Resume), "the cluster accepts the foreign node's resume token")
-	}
+	wait.Until(t, "the foreign node refuses clients, whose rooms would be separate copies", func() bool {
+		_, err := stranger.try(t, client.ConnectParams{Token: token(t, "anyone", "speaker")})
+		return err != nil && strings.Contains(err.Error(), "HTTP 503")
+	})
+
+	// Neither cluster accepts the other's signatures.
+	alone := &node{name: "alone", address: c.local.Host(78), links: c.local.Host(78)}
+	require.NoError(t, theirs.start(alone, nil))
+	t.Cleanup(func() { _ = alone.Kill() })
+	wait.Until(t, "the foreign cluster is ready", alone.ready)
+	assert.False(t, resumes(t, alone, all[0].seat().Hello.Resume), "it accepts the cluster's resume token")
+	hello, err := alone.try(t, client.ConnectParams{Token: token(t, "anyone", "speaker")})
+	require.NoError(t, err)
+	assert.False(t, resumes(t, c.members[0], hello.Resume), "the cluster accepts the foreign node's resume token")
 	wantAllHeard(t, all)
 	wantConsecutiveVersions(t, all)
 	wantUntouched(t, all)
