@@ -76,7 +76,11 @@ func New(cfg MembersConfig) (*Nodes, error) {
 			n.clocks.Forget(e.Node.Name)
 		}
 	}
-	n.clocks = clocks.New(clocks.Config{Paused: n.pauses.Report, Log: cfg.Logger})
+	isMember := func(name string) bool {
+		_, found := n.Members.Find(name)
+		return found
+	}
+	n.clocks = clocks.New(clocks.Config{Paused: n.pauses.Report, IsMember: isMember, Log: cfg.Logger})
 	cfg.OnClock = n.clocks.Observe
 	if err := n.openSockets(cfg); err != nil {
 		return nil, err

@@ -4,6 +4,7 @@ package clocks
 
 import (
 	"log/slog"
+	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -25,7 +26,9 @@ type Config struct {
 	// suspended together with its clock, as KVM guests are (KVM_SET_CLOCK in Linux's Documentation/virt/kvm/api.rst).
 	// It must not block.
 	Paused func(length time.Duration)
-	Log    *slog.Logger
+	// IsMember reports whether a node is in the cluster. It must not block.
+	IsMember func(name string) bool
+	Log      *slog.Logger
 }
 
 // Offsets knows how far the other nodes' clocks are ahead of this one's. It is safe for concurrent use, and never blocks.
@@ -59,6 +62,11 @@ func (o *Offsets) Observe(name string, theirs time.Time, roundTrip time.Duration
 	ahead := time.Until(theirs) + roundTrip/2
 	o.mu.Lock()
 	defer o.mu.Unlock()
+	// A node's last response can arrive after it has left. All nodes must take the median of the same clocks.
+	maps.DeleteFunc(o.peers, func(name string, _ *peer) bool { return !o.cfg.IsMember(name) })
+	if !o.cfg.IsMember(name) {
+		return
+	}
 	p, known := o.peers[name]
 	if !known {
 		p = new(peer)

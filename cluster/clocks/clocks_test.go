@@ -17,6 +17,7 @@ import (
 type machine struct {
 	*clocks.Offsets
 
+	left   string // the name of a node that is no member
 	pauses []time.Duration
 	log    logcapture.Text
 }
@@ -26,8 +27,9 @@ func inMachine(t *testing.T, test func(t *testing.T, m *machine)) {
 	synctest.Test(t, func(t *testing.T) {
 		m := new(machine)
 		m.Offsets = clocks.New(clocks.Config{
-			Paused: func(length time.Duration) { m.pauses = append(m.pauses, length) },
-			Log:    slog.New(slog.NewTextHandler(&m.log, nil)),
+			Paused:   func(length time.Duration) { m.pauses = append(m.pauses, length) },
+			IsMember: func(name string) bool { return name != m.left },
+			Log:      slog.New(slog.NewTextHandler(&m.log, nil)),
 		})
 		test(t, m)
 	})
@@ -71,6 +73,16 @@ func TestWrongClockIsLoggedOnceUntilItIsSet(t *testing.T) {
 		assert.Contains(t, m.log.String(), "agrees again")
 		assert.Zero(t, m.Skew())
 		assert.Empty(t, m.pauses, "setting a clock loses no link")
+	})
+}
+
+func TestLateResponseOfANodeThatHasLeftIsNoReading(t *testing.T) {
+	inMachine(t, func(t *testing.T, m *machine) {
+		m.read(2*time.Minute, 2*time.Minute)
+		m.left = "1"
+		m.Forget("1")
+		m.read(2*time.Minute, 2*time.Minute)
+		assert.Zero(t, m.Skew(), "of two clocks, the earlier one counts")
 	})
 }
 
