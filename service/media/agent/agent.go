@@ -117,15 +117,17 @@ func (s *Service) open(_ context.Context, r caller.Request, in openAudioParams) 
 	if conn == nil {
 		return nil, wire.Conflict("the session has ended")
 	}
-	if !s.permits.Acquire(r.QuotaKey, 1) {
+	// Only the operator creates agents, and those of one backend share its address, so the share is per user.
+	key := quota.Key{User: r.User.ID}
+	if !s.permits.Acquire(key, 1) {
 		return nil, wire.Unavailable("this node has too many connections with audio, or too many of yours")
 	}
 	seat := s.seatOf(r.Seat)
 	if err := seat.BecomeAgent(); err != nil {
-		s.permits.Release(r.QuotaKey, 1)
+		s.permits.Release(key, 1)
 		return nil, err
 	}
-	st := &stream{format: in, conn: conn, seat: seat, quotaKey: r.QuotaKey}
+	st := &stream{format: in, conn: conn, seat: seat, quotaKey: key}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.streams[r.Session] = st

@@ -16,6 +16,8 @@ import (
 const (
 	// Speech starts after speechOnset frames of voice, which a click does not have, and stops after speechEnd without.
 	speechOnset, speechEnd = 4, 25
+	// minPitched of an onset's frames must have a pitch, since noise is loud too until its floor is known.
+	minPitched = 2
 	// maxOnsetPause is the longest pause within an onset.
 	maxOnsetPause = 2
 	// forgetAfter is how long a silent speaker's noise floor is remembered.
@@ -42,9 +44,12 @@ type hearing struct {
 type speaker struct {
 	event     speakingEvent // the last one
 	detector  meter.Detector
+	pitch     pitchDetector
 	resampler *resample.Stream
-	// Frames: with voice in the current sound, since the last with voice, and since the last at all.
-	voiced, pause, absent int
+	// Frames of the current sound: with voice, and with a pitch.
+	voiced, pitched int
+	// Frames since the last with voice, and since the last at all.
+	pause, absent int
 }
 
 func newHearing(format openAudioParams, conn Conn, seat Seat) *hearing {
@@ -100,9 +105,16 @@ func (h *hearing) follow(v mix.Voice) {
 		return
 	}
 	if s.pause > maxOnsetPause {
-		s.voiced = 0
+		s.voiced, s.pitched = 0, 0
 	}
-	if s.voiced, s.pause = s.voiced+1, 0; s.voiced >= speechOnset {
+	s.voiced, s.pause = s.voiced+1, 0
+	if s.event.Speaking {
+		return
+	}
+	if s.pitch.observe(mono) {
+		s.pitched++
+	}
+	if s.voiced >= speechOnset && s.pitched >= minPitched {
 		h.announce(s, true)
 	}
 }

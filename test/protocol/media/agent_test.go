@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -204,6 +205,13 @@ func TestAgentAnswersACall(t *testing.T) {
 	bot.Hears(0, studio.HostTone)
 	ada.MustHangUp(call.ID)
 	wantDropped(bot, "not_in_room")
+}
+
+func TestAgentsOfOneBackendCanTakeMoreThanHalfOfANode(t *testing.T) {
+	s := startAgentServer(t)
+	for i := range 110 {
+		s.Connect(t, agentToken(t, strconv.Itoa(i))).MustCall("open_audio", map[string]int{"rate": 16000}, nil)
+	}
 }
 
 func TestAgentRefusals(t *testing.T) {
