@@ -22,6 +22,8 @@ const (
 	defaultTimeout = 400 * time.Millisecond
 	// probeInterval is how often an unavailable Redis is probed.
 	probeInterval = 250 * time.Millisecond
+	// briefOutage is how long an outage is reported as sharedstore.ErrJustLost.
+	briefOutage = 2 * time.Second
 )
 
 // Config holds the Redis connection settings.
@@ -41,8 +43,8 @@ type Redis struct {
 	timeout time.Duration
 	log     *slog.Logger
 
-	unavailable atomic.Bool
-	lost        chan string // wakes the probe with the key that could not be reached
+	lostAt atomic.Pointer[time.Time] // nil while the breaker is closed
+	lost   chan string               // wakes the probe with the key that could not be reached
 
 	mu        sync.Mutex
 	listeners []chan struct{}
@@ -86,7 +88,7 @@ func (r *Redis) Close() error {
 }
 
 // Available reports whether the breaker is closed.
-func (r *Redis) Available() bool { return !r.unavailable.Load() }
+func (r *Redis) Available() bool { return r.lostAt.Load() == nil }
 
 // Client returns the client of go-redis, without the breaker.
 func (r *Redis) Client() redis.UniversalClient { return r.client }
@@ -130,7 +132,7 @@ func (r *Redis) awaitRecovery(key string) {
 			break
 		}
 	}
-	r.unavailable.Store(false)
+	r.lostAt.Store(nil)
 	r.log.Info("Redis available again", "after", time.Since(since).Round(time.Millisecond))
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -154,11 +156,20 @@ func (r *Redis) probe(key string) error {
 
 // trip opens the breaker if it is closed.
 func (r *Redis) trip(key string, err error) {
-	if r.ctx.Err() != nil || !r.unavailable.CompareAndSwap(false, true) {
+	now := time.Now()
+	if r.ctx.Err() != nil || !r.lostAt.CompareAndSwap(nil, &now) {
 		return
 	}
 	r.log.Warn("Redis unavailable", "err", err)
 	r.lost <- key // never blocks: the probe drained it before closing the breaker
+}
+
+// outage returns the error of an operation that has not reached Redis.
+func (r *Redis) outage() error {
+	if lostAt := r.lostAt.Load(); lostAt != nil && time.Since(*lostAt) > briefOutage {
+		return sharedstore.ErrUnavailable
+	}
+	return sharedstore.ErrJustLost
 }
 
 // Command is one run of a script. All of its keys are in one slot.
@@ -176,8 +187,8 @@ func (r *Redis) Run(ctx context.Context, commands ...*Command) error {
 	if len(commands) == 0 {
 		return nil
 	}
-	if r.unavailable.Load() {
-		return sharedstore.ErrUnavailable
+	if !r.Available() {
+		return r.outage()
 	}
 	bounded, cancel := context.WithTimeout(ctx, r.timeout)
 	defer cancel()
@@ -191,7 +202,7 @@ func (r *Redis) Run(ctx context.Context, commands ...*Command) error {
 		return err
 	default:
 		r.trip(key, err)
-		return fmt.Errorf("%w: %w", sharedstore.ErrUnavailable, err)
+		return fmt.Errorf("%w: %w", r.outage(), err)
 	}
 }
 

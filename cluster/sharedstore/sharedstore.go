@@ -2,8 +2,15 @@
 // callers can recognize one without importing the Redis client.
 package sharedstore
 
-import "errors"
+import (
+	"errors"
+	"fmt"
+)
 
 // ErrUnavailable means that Redis cannot be reached. It is returned within half a second, and Redis is probed in the
 // background.
 var ErrUnavailable = errors.New("Redis unavailable") //nolint:staticcheck // a proper name
+
+// ErrJustLost is the ErrUnavailable of an outage's first two seconds. A busy node causes such outages itself, by timing
+// out, so a caller that would lose something can try again.
+var ErrJustLost = fmt.Errorf("%w", ErrUnavailable)

@@ -425,8 +425,8 @@ func (cs *Calls) notify(c Call, except ...*online.Client) {
 // call [online.Client.MarkReady].
 func (cs *Calls) Begin(ctx context.Context, to *online.Client, reply func([]Object)) {
 	found, unavailable := cs.load(ctx, to.User)
-	if unavailable && to.Lineage != to.Session {
-		found = append(found, cs.acceptedElsewhere(ctx, to.User)...)
+	if isResume := to.Lineage != to.Session; unavailable && isResume {
+		found = append(found, cs.findWithoutStore(ctx, to.User)...)
 	}
 	cs.subscribe(to, found, func(active []Call) {
 		objects := make([]Object, len(active))

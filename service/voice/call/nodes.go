@@ -130,15 +130,23 @@ func (cs *Calls) findParties(c Call) (present, ended bool) {
 	return present, ended
 }
 
-// acceptedElsewhere returns a user's accepted calls as the other nodes know them, so that a session that resumes here
-// keeps its call while the store is unavailable.
-func (cs *Calls) acceptedElsewhere(ctx context.Context, user string) []Call {
+// findWithoutStore returns the calls of a session that resumes here while the store is unavailable. A client ends a call
+// that is not listed, and if both parties were on a lost node, only the store has it. So this waits out a brief outage.
+func (cs *Calls) findWithoutStore(ctx context.Context, user string) []Call {
 	cs.table.mu.Lock()
 	known := len(cs.table.active[user]) > 0
 	cs.table.mu.Unlock()
 	if known {
 		return nil
 	}
+	if accepted := cs.acceptedElsewhere(ctx, user); len(accepted) > 0 {
+		return accepted
+	}
+	return cs.table.readPatiently(ctx, user)
+}
+
+// acceptedElsewhere returns a user's accepted calls as the other nodes know them.
+func (cs *Calls) acceptedElsewhere(ctx context.Context, user string) []Call {
 	ctx, cancel := context.WithTimeout(ctx, nodeTimeout)
 	defer cancel()
 	return slices.Concat(rpc.CallAll[[]Call](ctx, cs.Hub.Nodes, kindAccepted, user)...)

@@ -5,11 +5,13 @@ import (
 	"container/heap"
 	"container/list"
 	"context"
+	"errors"
 	"slices"
 	"sync"
 	"time"
 
 	"hubbub/api/online"
+	"hubbub/cluster/sharedstore"
 	"hubbub/internal/task"
 )
 
@@ -399,6 +401,19 @@ func (t *table) read(ctx context.Context, user string) ([]Call, error) {
 	}
 	shared, err := t.shared.OfUser(ctx, user)
 	return append(calls, shared...), err
+}
+
+// readPatiently repeats read while the shared store's outage may be a brief one, and returns what it has found.
+func (t *table) readPatiently(ctx context.Context, user string) []Call {
+	const retryInterval, patience = 100 * time.Millisecond, 5 * time.Second // one outage can follow another
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	for {
+		calls, err := t.read(ctx, user)
+		if !errors.Is(err, sharedstore.ErrJustLost) || task.Sleep(ctx, retryInterval) != nil {
+			return calls
+		}
+	}
 }
 
 // renewInStore renews an accepted call's lease. A call started during an outage of the shared store moves there on

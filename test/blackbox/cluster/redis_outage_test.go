@@ -2,6 +2,9 @@ package cluster
 
 import (
 	"slices"
+	"strings"
+	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -10,6 +13,7 @@ import (
 
 	"hubbub/signaling/client"
 	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/tier"
 	"hubbub/test/helpers/wait"
 )
 
@@ -135,4 +139,30 @@ func TestCallMovesToAnotherNodeWithoutRedis(t *testing.T) {
 	require.Len(t, moved.Hello.Calls, 1)
 	moved.In(call.Room).MustHangUp(call.ID)
 	bea.WantCall(call.ID, "ringing", "accepted", "ended")
+}
+
+// Pausing Redis stands in for a node that is too busy to read its response in time.
+func TestCallSurvivesItsNodeAndARedisTimeout(t *testing.T) {
+	tier.All(t)
+	t.Parallel()
+	c := startCluster(t, clusterConfig{nodes: 2, redis: true, args: []string{"--grace", "1m"}})
+	lost, survivor := c.members[0], c.members[1]
+	ada, bea := lost.member(t, "ada"), lost.member(t, "bea")
+	call := bea.MustAccept(ada.MustRing(bea.User(), "audio").ID)
+	ada.In(call.Room)
+	bea.In(call.Room)
+	require.NoError(t, lost.Kill())
+	wait.Until(t, "the survivor is alone", survivor.isAlone)
+
+	outages := func() int { return strings.Count(survivor.Log(), `"Redis unavailable"`) }
+	before := outages()
+	require.NoError(t, c.redis.cmd.Process.Signal(syscall.SIGSTOP))
+	var unpause sync.WaitGroup
+	defer unpause.Wait()
+	unpause.Go(func() {
+		assert.True(t, poll(wait.Timeout, func() bool { return outages() > before }), "the survivor times out")
+		assert.NoError(t, c.redis.cmd.Process.Signal(syscall.SIGCONT))
+	})
+	resumed := survivor.endpoint().Connect(t, client.ConnectParams{Resume: ada.Hello.Resume})
+	assert.Len(t, resumed.Hello.Calls, 1)
 }
