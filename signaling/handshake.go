@@ -100,10 +100,6 @@ func (o *refusedOrigins) warn(log *slog.Logger, origin, host string) {
 // signaling, and differs by its subprotocol, so that it passes every proxy that signaling does.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	task.GrowStack() // hijacking needs a deep stack
-	if s.cfg.Nodes.IsRefused() {
-		http.Error(w, "this node cannot join its cluster: its log says why", http.StatusServiceUnavailable)
-		return
-	}
 	// A draining node normally rejects clients in connect. A proxy only understands a failed handshake, and would
 	// otherwise keep choosing this node because it has the fewest connections.
 	if s.Draining() && clientip.IsForwarded(r) || !s.begin() {

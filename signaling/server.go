@@ -170,7 +170,7 @@ func (s *Server) Modules() []module.Module { return s.modules }
 
 // Route registers all client endpoints, including the WebSocket.
 func (s *Server) Route(mux *http.ServeMux) {
-	mux.Handle("GET /v1/signal", s)
+	mux.Handle("GET /v1/signal", s.unlessRefused(s))
 	mux.Handle("GET /v1/openrpc.json", specHandler(spec.OpenRPC))
 	mux.Handle("GET /v1/openapi.json", specHandler(spec.OpenAPI))
 	api := new(caller.Mux)
@@ -179,7 +179,18 @@ func (s *Server) Route(mux *http.ServeMux) {
 			m.Mount(api)
 		}
 	}
-	mux.Handle("/v1/", s.withCORS(caller.WithGuard(s.features.Access, api)))
+	mux.Handle("/v1/", s.withCORS(s.unlessRefused(caller.WithGuard(s.features.Access, api))))
+}
+
+// unlessRefused responds 503 while the cluster refuses this node, which then sees no other node's rooms and users.
+func (s *Server) unlessRefused(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if s.cfg.Nodes.IsRefused() {
+			wire.WriteError(w, wire.Unavailable("this node cannot join its cluster: its log says why"))
+			return
+		}
+		next.ServeHTTP(w, r)
+	})
 }
 
 // begin registers in-flight work that Shutdown waits for. It returns false once Shutdown has started. After each

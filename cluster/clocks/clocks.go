@@ -135,7 +135,7 @@ func (o *Offsets) logChange(name string, p *peer) {
 	switch {
 	case !p.warned && p.ahead.Abs() > Tolerance:
 		o.cfg.Log.Warn("another node's clock differs: synchronize the clocks, for example with NTP",
-			"peer", name, "ahead_by", p.ahead.Round(100*time.Millisecond))
+			"peer", name, "ahead_by", p.ahead.Round(100*time.Millisecond).String())
 		p.warned = true
 	case p.warned && p.ahead.Abs() < Tolerance/2:
 		o.cfg.Log.Info("another node's clock agrees again", "peer", name)

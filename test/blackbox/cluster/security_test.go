@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"bytes"
+	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -36,6 +37,8 @@ func TestNodeWithWrongClusterKeyIsRejected(t *testing.T) {
 		_, err := stranger.try(t, client.ConnectParams{Token: token(t, "anyone", "speaker")})
 		return err != nil && strings.Contains(err.Error(), "HTTP 503")
 	})
+	api := client.HTTP{URL: "http://" + stranger.httpAddress(), Token: token(t, "anyone", "speaker")}
+	testclient.WantError(t, api.Call(wait.Context(t), "rooms", nil, nil), http.StatusServiceUnavailable)
 
 	// Neither cluster accepts the other's signatures.
 	alone := &node{name: "alone", address: c.local.Host(78), links: c.local.Host(78)}
