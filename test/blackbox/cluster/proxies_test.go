@@ -170,15 +170,21 @@ func TestProxiesUseARestartedNodeAgain(t *testing.T) {
 			})
 			return node
 		}
+		loadPage := func() {
+			status, _ := p.get(t, c.local.Host(clientHost), "/")
+			assert.Equal(t, http.StatusOK, status)
+		}
 		restarted.drain(t)
 		for range 2 { // the proxy tries the stopped node at least once
 			require.Equal(t, other.name, connect())
+			loadPage()
 		}
 		c.startAgain(t, restarted)
 		require.NoError(t, c.awaitConvergence())
 		require.NoError(t, other.Kill())
 		for range 5 {
 			assert.Equal(t, restarted.name, connect())
+			loadPage()
 		}
 	})
 }
@@ -237,6 +243,30 @@ func startFakeNode(t *testing.T, ip string, handler http.Handler) (address strin
 		t.Cleanup(func() { _ = server.Close() })
 	}
 	return address
+}
+
+// Caddy needs no such rule, since its health checks take a draining node out.
+func TestNginxProxyRetriesListenersAndStreamsOnTheNextNode(t *testing.T) {
+	t.Parallel()
+	c := startCluster(t, clusterConfig{})
+	refuse := func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusServiceUnavailable) }
+	echo := func(w http.ResponseWriter, r *http.Request) { _, _ = io.Copy(w, r.Body) }
+	p := startNginx(t, findNginx(t), c, proxyConfig{host: proxyHost}, []string{
+		startFakeNode(t, c.local.Host(1), http.HandlerFunc(refuse)),
+		startFakeNode(t, c.local.Host(2), http.HandlerFunc(echo)),
+	})
+	for range 4 {
+		status, _ := p.get(t, c.local.Host(clientHost), "/v1/listen/tea/events")
+		require.Equal(t, http.StatusOK, status)
+	}
+	for range 4 {
+		response, err := p.http(t, c.local.Host(clientHost)).
+			Post(p.origin()+"/v1/whep/tea", "application/sdp", strings.NewReader("v=0"))
+		require.NoError(t, err)
+		offer, err := io.ReadAll(response.Body)
+		require.NoError(t, errors.Join(err, response.Body.Close()))
+		require.Equal(t, "v=0", string(offer))
+	}
 }
 
 func TestProxiesKeepRoutingDuringDependencyOutage(t *testing.T) {

@@ -98,11 +98,16 @@ func (p *proxy) get(t *testing.T, from, path string) (status int, body string) {
 // proxyStarter starts a proxy in front of these nodes.
 type proxyStarter func(c *cluster, cfg proxyConfig, nodes ...string) *proxy
 
+func findNginx(t *testing.T) string {
+	t.Helper()
+	return program.Find(t, "nginx", unpacked+"nginx/usr/sbin/nginx")
+}
+
 // eachProxy runs a test for each kind of proxy that deploy/ has examples for. Caddy is the one that
 // CADDY names, as `make proxies` does with the newest, or Debian's.
 func eachProxy(t *testing.T, test func(t *testing.T, start proxyStarter)) {
 	t.Run("nginx", func(t *testing.T) {
-		command := program.Find(t, "nginx", unpacked+"nginx/usr/sbin/nginx")
+		command := findNginx(t)
 		test(t, func(c *cluster, cfg proxyConfig, nodes ...string) *proxy {
 			return startNginx(t, command, c, cfg, nodes)
 		})
