@@ -89,7 +89,8 @@ type Members struct {
 
 	readyOnce sync.Once     // closes ready
 	ready     chan struct{} // closed when this node is Ready
-	refused   atomic.Bool   // the last attempt to join has failed although a seed is running
+	refused   atomic.Bool   // running seeds do not admit this node
+	hasJoined atomic.Bool   // it has exchanged state with another node, at any time
 	closed    atomic.Bool
 	published node.Member // only used by publishChanges
 	publish   chan struct{}
@@ -205,7 +206,7 @@ func (m *Members) Ready() bool {
 }
 
 // IsRefused reports whether a running cluster does not admit this node, for its key, name or release.
-func (m *Members) IsRefused() bool { return !m.Ready() && m.refused.Load() }
+func (m *Members) IsRefused() bool { return !m.hasJoined.Load() && m.refused.Load() }
 
 func (m *Members) setReady() { m.readyOnce.Do(func() { close(m.ready) }) }
 

@@ -41,14 +41,28 @@ func (m *Members) discover(list *memberlist.Memberlist) {
 	var silent errgroup.Group // joins of nodes that responded to no ping
 	silent.SetLimit(maxSilentJoins)
 	defer func() { _ = silent.Wait() }() // none fails
+	wasOutnumbered := false
 	for began := time.Now(); ; {
 		if err := m.discoverOnce(list, &silent); err != nil && m.ctx.Err() == nil {
 			warning.Do(func() { m.log.Warn("failed to join cluster", "err", err) })
 		}
-		m.refused.Store(!m.Ready() && m.isAnySeedListening())
-		if !m.Ready() && !m.IsRefused() && time.Since(began) >= loneTimeout {
-			m.log.Warn("no other node is running: serving alone until one responds")
-			m.setReady()
+		switch {
+		case m.hasJoined.Load():
+		case m.Ready():
+			// It serves alone, and yields only to a majority: one node with a wrong key must not stop it. Seeds that
+			// have just started get a round to admit it.
+			isOutnumbered := m.listeningSeeds() > 1
+			m.refused.Store(isOutnumbered && wasOutnumbered)
+			wasOutnumbered = isOutnumbered
+			if m.IsRefused() {
+				warning.Do(func() { m.log.Warn("the other nodes refuse this one: check its cluster key and name") })
+			}
+		default:
+			m.refused.Store(m.listeningSeeds() > 0)
+			if !m.IsRefused() && !m.Ready() && time.Since(began) >= loneTimeout {
+				m.log.Warn("no other node is running: serving alone until one responds")
+				m.setReady()
+			}
 		}
 		select {
 		case <-ticker.C:
@@ -79,16 +93,19 @@ func (m *Members) discoverOnce(list *memberlist.Memberlist, silent *errgroup.Gro
 	return err
 }
 
-// isAnySeedListening tells a cluster that refuses this node, for its key, name or release, from one that is gone.
-func (m *Members) isAnySeedListening() bool {
+// listeningSeeds counts the seeds that accept connections. That tells a cluster that refuses this node, for its key, name
+// or release, from one that is gone.
+func (m *Members) listeningSeeds() (count int) {
 	seeds, _ := m.configured() // a name without an address is no running node
-	return slices.ContainsFunc(seeds, func(seed netip.AddrPort) bool {
+	slices.SortFunc(seeds, netip.AddrPort.Compare)
+	for _, seed := range slices.Compact(seeds) {
 		conn, err := m.transport.DialAddressTimeout(memberlist.Address{Addr: seed.String()}, listenTimeout)
 		if err == nil {
 			_ = conn.Close()
+			count++
 		}
-		return err == nil
-	})
+	}
+	return count
 }
 
 // configured resolves MembersConfig.Join, excluding this node.

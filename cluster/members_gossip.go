@@ -128,6 +128,7 @@ func (d gossipDelegate) MergeRemoteState(b []byte, _ bool) {
 		d.m.claims.merge(b)
 	}
 	if len(d.m.current.Load().nodes) > 1 { // the state may be this node's own, if it joined itself
+		d.m.hasJoined.Store(true)
 		d.m.setReady()
 	}
 }

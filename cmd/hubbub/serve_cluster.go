@@ -116,8 +116,10 @@ func (n *clusterDeps) alive(p node.Process) bool {
 	return alive
 }
 
-// ready reports whether the node has joined the cluster.
-func (n *clusterDeps) ready() bool { return n.nodes.IsStandalone() || n.nodes.Members.Ready() }
+// ready reports whether the node has joined the cluster, or may serve alone.
+func (n *clusterDeps) ready() bool {
+	return n.nodes.IsStandalone() || n.nodes.Members.Ready() && !n.nodes.IsRefused()
+}
 
 // awaitReady blocks until the node is ready. It returns false if ctx is done.
 func (n *clusterDeps) awaitReady(ctx context.Context) bool {

@@ -12,6 +12,7 @@ import (
 
 	"hubbub/signaling/client"
 	"hubbub/test/helpers/testclient"
+	"hubbub/test/helpers/tier"
 	"hubbub/test/helpers/wait"
 )
 
@@ -155,4 +156,26 @@ func TestResumeBeforeJoinCompletes(t *testing.T) {
 		witness.WantOpen()
 		assert.Empty(t, testclient.Received[client.LeftEvent](witness, "participant_left"))
 	}
+}
+
+func TestLoneNodeWithWrongKeyYieldsToTheReturningCluster(t *testing.T) {
+	tier.All(t)
+	t.Parallel()
+	c := startCluster(t, clusterConfig{nodes: 2})
+	for _, n := range c.members {
+		require.NoError(t, n.Kill())
+	}
+	stranger := &node{name: "stranger", address: c.local.Host(77), links: c.local.Host(77)}
+	theirs := &cluster{clusterConfig: clusterConfig{nodes: 2}, key: newKey()}
+	require.NoError(t, theirs.start(stranger, c.members))
+	t.Cleanup(func() { _ = stranger.Kill() })
+	wait.Until(t, "it serves alone", stranger.ready)
+
+	for _, n := range c.members {
+		c.startAgain(t, n)
+	}
+	require.NoError(t, c.awaitConvergence())
+	wait.Until(t, "it becomes unready", func() bool { return !stranger.ready() })
+	_, err := stranger.try(t, client.ConnectParams{Token: token(t, "anyone", "speaker")})
+	require.ErrorContains(t, err, "HTTP 503")
 }
