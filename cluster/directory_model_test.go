@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -25,6 +26,9 @@ type model struct {
 	nodes []*modelNode
 	// frames holds all gossip ever sent. Any of it may be delivered at any time, repeatedly or never.
 	frames [][]byte
+	// lossSeed decides which requests are lost in the current step. A directory asks several nodes at once, and rapid
+	// draws on one goroutine only.
+	lossSeed uint64
 }
 
 type modelNode struct {
@@ -67,17 +71,17 @@ func (m *model) boot(name string, life int) *modelNode {
 		Members: n.members,
 		Call: func(ctx context.Context, to node.Process, body []byte) ([]byte, error) {
 			other := m.find(to)
-			if other == nil || m.chance("the question is lost", 5) {
+			if other == nil || m.isLost("question", n.Process, to, body) {
 				return nil, errors.New("unreachable")
 			}
 			reply, err := other.dir.ServeRequest(ctx, n.Process, body)
-			if m.chance("the answer is lost", 5) {
+			if m.isLost("answer", n.Process, to, body) {
 				return nil, errors.New("broken")
 			}
 			return reply, err
 		},
 		Probe: func(_ context.Context, to node.Process) bool {
-			return m.find(to) != nil && !m.chance("the probe is lost", 5)
+			return m.find(to) != nil && !m.isLost("probe", n.Process, to, nil)
 		},
 	})
 	return n
@@ -90,7 +94,11 @@ func (n *modelNode) last(room string) (Claim, bool) {
 	return n.dir.table.Get(room)
 }
 
-func (m *model) chance(what string, in int) bool { return rapid.IntRange(1, in).Draw(m.t, what) == 1 }
+// isLost picks one message in five. It is safe for concurrent use within a step.
+func (m *model) isLost(kind string, from, to node.Process, body []byte) bool {
+	sum := sha256.Sum256(fmt.Append(nil, m.lossSeed, kind, from, to, body))
+	return sum[0]%5 == 0
+}
 
 func (m *model) find(p node.Process) *modelNode {
 	for _, other := range m.nodes {
@@ -197,6 +205,7 @@ func directoriesConverge(ctx context.Context, t *rapid.T) error {
 	anyNode := func() *modelNode { return rapid.SampledFrom(m.alive()).Draw(t, "node") }
 	lives := 0
 	t.Repeat(map[string]func(*rapid.T){
+		"":       func(t *rapid.T) { m.lossSeed = rapid.Uint64().Draw(t, "loss seed") },
 		"locate": func(t *rapid.T) { _, _ = anyNode().dir.Locate(ctx, room.Draw(t, "room")) },
 		"succeed": func(t *rapid.T) {
 			n := anyNode()
