@@ -5,8 +5,13 @@ import (
 	"time"
 )
 
-// MaxRedundancy is the most earlier packets that an audio packet repeats. Two recovers two consecutive losses.
-const MaxRedundancy = 2
+// An audio packet repeats usualRedundancy earlier ones, which recovers as many consecutive losses. It repeats
+// MaxRedundancy above heavyLoss, once a trial has shown that sending less does not reduce the loss.
+const (
+	usualRedundancy = 2
+	MaxRedundancy   = 4
+	heavyLoss       = 0.2
+)
 
 const (
 	// Redundancy starts above redLoss and ends below redLossExit. The loss is averaged over about lossHorizon and at
@@ -71,6 +76,7 @@ type audioPolicy struct {
 	redundant    lossAverage // the same, since redundancy began
 	wasRedundant bool        // the previous sample
 	lossy        bool
+	isRandom     bool          // the last trial has not helped, and the link has been lossy since
 	plainLoss    float64       // the loss when redundancy was last not in question
 	checkAt      time.Duration // when redundancy is next put on trial if loss stays high
 	overloads    int           // consecutive samples in which plain audio did not fit
@@ -165,7 +171,7 @@ func (p *audioPolicy) count(now time.Duration, s *sample) {
 	}
 	p.wasRedundant = s.redundant
 	if !p.lossy {
-		p.checkAt = now + firstCheck
+		p.checkAt, p.isRandom = now+firstCheck, false
 	}
 	loss := p.random.loss()
 	p.lossy = loss > redLoss && p.random.losses >= redLostPackets || p.lossy && loss >= redLossExit
@@ -187,6 +193,7 @@ func (p *audioPolicy) limitSpeakers(now time.Duration, s *sample, loss float64) 
 }
 
 func (p *audioPolicy) try(now time.Duration, s *sample, loss float64) {
+	p.isRandom = false
 	p.trial = trial{active: true, from: now + s.lag + trialDelay, before: *s, loss: loss, longest: s.queue}
 }
 
@@ -218,6 +225,7 @@ func (p *audioPolicy) judge(now time.Duration, s *sample) {
 		}
 	case !lessLoss && !lessQueue:
 		p.capacity, p.speakers, p.heldOff = limit{}, limit{}, now+minLimit
+		p.isRandom = true
 	}
 }
 
@@ -232,7 +240,10 @@ func (p *audioPolicy) plan(plain, repeat float64) (redundancy, speakers uint8) {
 	if !p.lossy || speakers > 0 {
 		return 0, speakers
 	}
-	redundancy = MaxRedundancy
+	redundancy = usualRedundancy
+	if p.isRandom && p.random.loss() > heavyLoss {
+		redundancy = MaxRedundancy
+	}
 	for redundancy > 0 && p.capacity.value > 0 && plain+float64(redundancy)*repeat > p.capacity.value {
 		redundancy--
 	}

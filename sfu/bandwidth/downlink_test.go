@@ -86,6 +86,29 @@ func TestRandomLossGetsRedundancy(t *testing.T) {
 	}
 }
 
+func TestOnlyHeavyRandomLossGetsMostRedundancy(t *testing.T) {
+	most := func(p AudioPlan) bool { return p.Redundancy == MaxRedundancy }
+	for seed := range uint64(seeds) {
+		heavy := newCall(t, seed, newLink(5_000_000, 0.35), 1)
+		heavy.run(20 * time.Second)
+		assert.GreaterOrEqual(t, heavy.share(time.Minute, most), 0.8, "seed %d", seed)
+
+		light := newCall(t, seed, newLink(5_000_000, 0.1), 1)
+		assert.Zero(t, light.share(time.Minute, most), "seed %d", seed)
+
+		// Two copies fit, and four do not.
+		for _, isPoliced := range []bool{false, true} {
+			l := newLink(2.1*voiceRate, 0.25)
+			l.policed = isPoliced
+			narrow := newCall(t, seed, l, 1)
+			narrow.run(30 * time.Second)
+			narrow.forget()
+			narrow.run(2 * time.Minute)
+			assert.LessOrEqual(t, narrow.voiceLoss(), 0.3, "seed %d, policed: %v", seed, isPoliced)
+		}
+	}
+}
+
 func TestRedundancyIsUsedAsFarAsItFits(t *testing.T) {
 	for seed := range uint64(seeds) {
 		// One copy makes 131 kbit/s of two voices, and two make 174.
