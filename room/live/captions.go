@@ -47,7 +47,7 @@ func (c Caption) frameFor(since time.Time) []byte {
 }
 
 // readerGrace is how long a public room still shows as transcribed after its last outside reader has left. Visitors come
-// and go, and each new start would notify everyone, and interrupt phone callers with a prompt.
+// and go, and each new start would notify everyone.
 const readerGrace = time.Minute
 
 // captioning is a room's caption state on this node. Guarded by the room lock.

@@ -184,7 +184,7 @@ func (p *participant) greet(greeting prompt.Name) error {
 	if err != nil {
 		return &farewell{prompt.Goodbye, err}
 	}
-	p.self, p.notices = self, noticesFor(info)
+	p.self, p.notices = self, noticesFor(info, nil)
 	for _, notice := range p.notices {
 		p.informing = p.play(notice)
 	}
@@ -195,11 +195,13 @@ func (p *participant) greet(greeting prompt.Name) error {
 	return nil
 }
 
-func noticesFor(info room.Info) (notices []prompt.Name) {
+// noticesFor returns the notices that apply after those before. No prompt says that transcription has ended, so its
+// notice holds for the caller's stay, however often members turn captions off and on.
+func noticesFor(info room.Info, before []prompt.Name) (notices []prompt.Name) {
 	if info.Recording.ID != "" {
 		notices = append(notices, prompt.Recorded)
 	}
-	if info.Transcribed() {
+	if info.Transcribed() || slices.Contains(before, prompt.Transcribed) {
 		notices = append(notices, prompt.Transcribed)
 	}
 	if info.Broadcast.OrNil() != nil {
@@ -294,7 +296,7 @@ func (p *participant) follow(ctx context.Context) {
 			func(updated room.Participant) { self = updated },
 		) // retried at the next change
 	}
-	before, notices := p.self, noticesFor(info)
+	before, notices := p.self, noticesFor(info, p.notices)
 	// What is still queued may no longer be true.
 	if self.MayPublish() != before.MayPublish() || self.Hand != before.Hand {
 		p.earpiece.Interrupt()

@@ -1,9 +1,11 @@
 package phone
 
 import (
+	"math"
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
+	"slices"
 	"strings"
 	"testing"
 
@@ -134,6 +136,20 @@ func TestCallersAreCaptionedAndNotified(t *testing.T) {
 	c.Play(append(resample.Convert(builtIn[prompt.Locked], prompt.Rate, 8000), make([]float32, 2*8000)...))
 	caption := testclient.Await(o.host, "caption", func(e client.Caption) bool { return e.Participant == c.ID })
 	assert.Equal(t, "☎ …1234", caption.User.Name)
+
+	// Notices play in order, so a repeated one would come before that of the broadcast.
+	toggledAt := c.Frames()
+	for _, on := range []bool{false, true, false, true} {
+		require.NoError(t, o.host.SetCaptions(wait.Context(t), on))
+		c.wantTones(studio.HostTone)
+	}
+	_, err = o.host.SetListenLink(wait.Context(t), tea, true)
+	require.NoError(t, err)
+	c.wantPrompts(prompt.Broadcast)
+	isRepeated := slices.ContainsFunc(c.Heard(math.MaxInt32)[toggledAt:], func(frame []byte) bool {
+		return sipphone.Amplitude(frame, promptTones()[prompt.Transcribed]) > 0.15
+	})
+	assert.False(t, isRepeated, "the notice of transcription was played again")
 }
 
 func TestCallsFromOneNumber(t *testing.T) {
