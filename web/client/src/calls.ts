@@ -44,6 +44,12 @@ export class Calls {
     return this.#ofRoom(room)?.grown === true;
   }
 
+  /** @internal Whether `room` is that of a call with a bot. */
+  isWithBot(room: string): boolean {
+    const call = this.#ofRoom(room);
+    return Boolean(call?.toBot ?? call?.fromBot);
+  }
+
   #ofRoom(room: string): Call | undefined {
     return [...this.#known.values()].find((call) => call.room === room);
   }

@@ -1,5 +1,6 @@
 import { Captions } from "./captions/captions.js";
 import { RoomChat } from "./messaging/room-chat.js";
+import type { Calls } from "./calls.js";
 import type { KeyChanger } from "./encryption/key-change.js";
 import type { Keyring } from "./encryption/keyring.js";
 import type { EncryptionMemory, EncryptionStatus } from "./encryption/options.js";
@@ -52,6 +53,7 @@ const displacedTo = (elsewhere: string): Ended => ({
 export interface RoomParts {
   readonly session: Session;
   readonly transports: Transports;
+  readonly calls: Pick<Calls, "isWithBot">;
 }
 
 const slotsFor = (session: Session, { slots = DEFAULT_SLOTS }: JoinOptions): number =>
@@ -97,7 +99,7 @@ export class Room extends RoomHosting {
   #afterAbsence = false;
 
   private constructor(
-    { session, transports }: RoomParts,
+    { session, transports, calls }: RoomParts,
     name: string,
     options: JoinOptions,
     keyring: Keyring | undefined,
@@ -164,6 +166,7 @@ export class Room extends RoomHosting {
         }),
         changed: (status) => this.#encryptionChanged(status),
         grown: () => emit("groupCall"),
+        isWithBot: () => calls.isWithBot(name),
         keyChanges: {
           room: () => {
             const { selfId, info } = this.#membership;

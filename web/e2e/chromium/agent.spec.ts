@@ -61,4 +61,6 @@ test("a voice agent answers a call", async ({ person, server }) => {
   await ada.get("confirm").click();
   await expect(ada.get("encryption")).toHaveAttribute("data-state", "off");
   await expectToHear(ada, [ada.tone]);
+  // A second connection would miss the start of a greeting.
+  expect(await ada.page.evaluate(() => window.instrument.connections.length)).toBe(1);
 });

@@ -36,6 +36,7 @@ export interface EncryptionHandlers extends Pick<AgreementHandlers, "room" | "re
   changed: (status: EncryptionStatus) => void;
   /** The call has become a group call. */
   grown?: () => void;
+  isWithBot?: () => boolean;
 }
 
 /** Validates the encryption options of a join, and returns whether it needs a `RoomEncryption`. */
@@ -132,7 +133,11 @@ export class RoomEncryption {
   }
 
   get gate(): Gate {
-    return new Gate(sendingOf(this.#status), this.#frames);
+    const sending = sendingOf(this.#status);
+    // Bots rarely encrypt, and a connection with a cipher would be replaced during their greeting. Until the call's state
+    // is known, one without a cipher sends and plays nothing.
+    const expectsPlaintext = sending === "nothing" && !this.#memory.offered && this.#handlers.isWithBot?.();
+    return new Gate(sending, expectsPlaintext ? undefined : this.#frames);
   }
 
   /** Undefined in a room. */
