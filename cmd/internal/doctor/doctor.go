@@ -54,10 +54,11 @@ type Doctor struct {
 
 // Run passes each result to report. It stops when ctx is done.
 func (d *Doctor) Run(ctx context.Context, report func(Check)) {
-	for _, step := range []struct {
+	type step struct {
 		name string
 		run  func(context.Context, *result) error
-	}{
+	}
+	steps := []step{
 		{"configuration", d.checkConfiguration},
 		{"database", d.checkDatabase},
 		{"search", d.checkSearch},
@@ -65,7 +66,11 @@ func (d *Doctor) Run(ctx context.Context, report func(Check)) {
 		{"backups", d.checkBackups},
 		{"disk", d.checkDisk},
 		{"restore", d.checkRestore},
-	} {
+	}
+	if d.Settings.TranscribeURL != "" {
+		steps = append(steps, step{"speech", d.checkSpeech})
+	}
+	for _, step := range steps {
 		r := &result{Name: step.name, State: serverstatus.OK, Findings: []Finding{}}
 		err := step.run(ctx, r)
 		if ctx.Err() != nil {

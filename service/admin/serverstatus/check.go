@@ -30,7 +30,7 @@ const (
 
 // Check is a CheckResult of the protocol: the result of one of the checks of `hubbub doctor`.
 type Check struct {
-	Name string `json:"name" enum:"configuration,database,search,uploads,backups,disk,restore"`
+	Name string `json:"name" enum:"configuration,database,search,uploads,backups,disk,restore,speech"`
 	// The highest severity among the findings that were not repaired. `skipped`: it does not apply, or needs the
 	// database.
 	State string `json:"state" enum:"ok,skipped,warning,error"`

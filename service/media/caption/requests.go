@@ -34,6 +34,8 @@ type queued struct {
 type requests struct {
 	room *transcribedRoom
 	key  quota.Key
+	// language is the speaker's.
+	language *stt.UsualLanguage
 
 	mu      sync.Mutex
 	waiting []queued
@@ -94,7 +96,7 @@ func (q *requests) transcribe(batch []queued) {
 		first.speaker = speaker
 	}
 	hints := r.hintsFor(first.speaker, here)
-	hints.Ends = ends
+	hints.Ends, hints.Usual = ends, q.language
 	ctx, cancel := context.WithDeadline(r.Context(), ended.Add(staleAfter))
 	defer cancel()
 	slow := time.AfterFunc(time.Until(first.ended().Add(slowAfter)), func() { r.report(problemSlow, first.speaker) })

@@ -7,6 +7,7 @@ import (
 
 	"hubbub/room"
 	"hubbub/room/live"
+	"hubbub/service/media/caption/stt"
 	"hubbub/service/media/caption/utterance"
 	"hubbub/sfu"
 	"hubbub/sfu/codec"
@@ -32,6 +33,8 @@ type transcribedRoom struct {
 	service *Service
 	voices  map[source]*voice    // Service.run only
 	lostAt  map[string]time.Time // the last gap for undecoded audio, by participant; Service.run only
+	// languages outlast the voices, and are by participant. Service.run only.
+	languages map[string]*stt.UsualLanguage
 
 	mu       sync.Mutex
 	reported map[string]time.Time // when each problem was last reported
@@ -103,7 +106,7 @@ func (r *transcribedRoom) voiceOf(id source, now time.Time) *voice {
 		return nil
 	}
 	v := &voice{
-		requests: &requests{room: r, key: key},
+		requests: &requests{room: r, key: key, language: r.languageOf(id.participant)},
 		speaker:  speaker,
 		decoder:  codec.NewMonoDecoder(utterance.Rate),
 		arrival:  now,
@@ -111,6 +114,22 @@ func (r *transcribedRoom) voiceOf(id source, now time.Time) *voice {
 	v.segmenter = utterance.NewSegmenter(v.submit)
 	r.voices[id] = v
 	return v
+}
+
+// languageOf returns a participant's usual language. A new speaker removes those of participants who have left.
+func (r *transcribedRoom) languageOf(participant string) *stt.UsualLanguage {
+	if known := r.languages[participant]; known != nil {
+		return known
+	}
+	maps.DeleteFunc(r.languages, func(id string, _ *stt.UsualLanguage) bool {
+		_, _, here := r.Speaker(id)
+		return !here
+	})
+	if r.languages == nil {
+		r.languages = make(map[string]*stt.UsualLanguage)
+	}
+	r.languages[participant] = new(stt.UsualLanguage)
+	return r.languages[participant]
 }
 
 func (r *transcribedRoom) forget(id source) {

@@ -33,6 +33,12 @@ type Condition struct {
 	clip  func(*rand.Rand) Clip
 }
 
+// WithCount returns the condition with another number of clips.
+func (c Condition) WithCount(count int) Condition {
+	c.count = count
+	return c
+}
+
 // Clips generates the clips, which are the same each time.
 func (c Condition) Clips() (clips []Clip, err error) {
 	r := rand.New(rand.NewPCG(c.seed[0], c.seed[1]))
@@ -79,6 +85,7 @@ func (s Split) Conditions(root fs.FS) ([]Condition, error) {
 	add("noise/music", noiseClips, Noise(tunes.excerpt).clip)
 	add("noise/babble", sentenceClips, Noise(voices.babble).clip)
 	add("word/late-3dB", sentenceClips, mixture{speech: words, noise: steady, snr: 3, wait: 15 * time.Second}.clip)
+	add("noise/silence", noiseClips, quietRoom)
 	return all, nil
 }
 
@@ -113,6 +120,12 @@ func (m mixture) clip(r *rand.Rand) Clip {
 	}
 	labels, _ := active(speech)
 	return Clip{PCM: pcm, Speech: append(make([]bool, lead), labels...)}
+}
+
+// quietRoom has 3.5 s of what a microphone picks up when nothing happens.
+func quietRoom(r *rand.Rand) Clip {
+	const n = Rate * 7 / 2
+	return Clip{PCM: Mix(make([]float32, n), Pink(r, n), between(r, roomTone, -50))}
 }
 
 // clip has up to 3 s of the noise at -38 to -18 dBFS, after 0.5 s of a quiet room.

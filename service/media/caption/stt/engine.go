@@ -22,6 +22,7 @@ import (
 	"hubbub/internal/redact"
 	"hubbub/internal/retry"
 	"hubbub/internal/task"
+	"hubbub/service/media/caption/utterance"
 )
 
 const (
@@ -81,8 +82,8 @@ type Engine struct {
 	quota    audioQuota
 	live     atomic.Int32 // calls of Transcribe in progress
 
-	support      support
-	detectsTwice atomic.Bool // see transcription.DetectedLanguageProbability
+	support    support
+	whisperCpp whisperCpp
 
 	requests      *prometheus.CounterVec
 	audio         prometheus.Counter
@@ -156,6 +157,18 @@ func (e *Engine) TranscribeInBackground(ctx context.Context, key quota.Key, pcm 
 	return e.transcribe(ctx, key, pcm, hints)
 }
 
+// Try has the service transcribe a second of silence, once, and returns its error.
+func Try(ctx context.Context, s Settings) error {
+	e := New(s, nil, slog.New(slog.DiscardHandler))
+	if e == nil {
+		_, err := Endpoint(s.URL)
+		return err
+	}
+	defer e.client.CloseIdleConnections()
+	_, err := e.recognize(ctx, make([]int16, utterance.Rate), Hints{})
+	return err
+}
+
 // CheckQuota returns a *QuotaError unless a key's quota has room for some audio. It does not block.
 func (e *Engine) CheckQuota(key quota.Key, audio time.Duration) error {
 	refund, err := e.quota.charge(key, audio)
@@ -211,7 +224,10 @@ func (e *Engine) attempt(ctx context.Context, key quota.Key, pcm []int16, hints 
 		if refused, ok := errors.AsType[*ResponseError](err); ok {
 			e.pause(refused.retryAfter)
 		}
-		e.logLimit.Do(func() { e.log.Warn("speech-to-text request failed", "url", redact.URL(e.endpoint), "err", err) })
+		e.logLimit.Do(func() {
+			e.log.Warn("speech-to-text request failed", "url", redact.URL(e.endpoint), "model", e.settings.Model,
+				"err", err)
+		})
 		return "", err
 	}
 	return text, nil

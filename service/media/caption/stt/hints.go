@@ -25,6 +25,8 @@ type Hints struct {
 	Language   string   // a BCP 47 tag
 	Names      []string // of the people in the room, the most important first
 	Vocabulary string   // terms, separated by commas
+	// Usual is the speaker's. It applies if neither Language nor the operator's is set.
+	Usual *UsualLanguage
 	// Ends has the sample at which each utterance ends, so that one that the model skips is marked.
 	Ends []int
 }
@@ -47,8 +49,31 @@ func (h Hints) languageCode() string {
 	}
 }
 
-// terms returns the distinct names and terms of the prompt. Phone numbers in names are left out.
-func (h Hints) terms() (terms []string) {
+// Whisper has one code for Chinese, and writes it in the script of the prompt (openai/whisper, discussion 277).
+const simplifiedSample, traditionalSample = "以下是普通话的句子", "以下是普通話的句子"
+
+// scriptSample returns words in the script that a Chinese tag implies by its script or region, or "".
+func (h Hints) scriptSample() string {
+	tag, _ := language.Parse(h.Language)
+	if h.languageCode() != "zh" || tag == language.Chinese {
+		return ""
+	}
+	if script, _ := tag.Script(); script.String() == "Hant" {
+		return traditionalSample
+	}
+	return simplifiedSample
+}
+
+// terms returns the script's sample, and the distinct names and terms of the prompt. Phone numbers in names are left
+// out.
+func (h Hints) terms() []string {
+	if sample := h.scriptSample(); sample != "" {
+		return slices.Insert(h.ownTerms(), 0, sample)
+	}
+	return h.ownTerms()
+}
+
+func (h Hints) ownTerms() (terms []string) {
 	size := 0
 	for _, name := range h.Names {
 		name = plain(phoneNumber.ReplaceAllString(name, " "), "'’-.")
@@ -105,6 +130,9 @@ func echoes(text string, terms []string) bool {
 	said, whole := letters(text), letters(promptOf(terms))
 	if whole == "" {
 		return false
+	}
+	if strings.Contains(said, simplifiedSample) || strings.Contains(said, traditionalSample) {
+		return true
 	}
 	if strings.Contains(said, whole) && (len(terms) >= quoted || strings.ReplaceAll(said, whole, "") == "") {
 		return true

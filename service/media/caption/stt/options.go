@@ -44,7 +44,7 @@ func (s *support) usable(options ...option) []option {
 }
 
 // suspects returns the options that may have caused an error: those that it names, or else the first that has never
-// worked. An unexplained server error is often transient, so it costs at most the format.
+// worked. An unexplained server error is often transient, so it never costs the prompt.
 func (s *support) suspects(err error, sent []option) []option {
 	refused, ok := errors.AsType[*ResponseError](err)
 	if !ok || !slices.Contains([]int{
@@ -63,11 +63,22 @@ func (s *support) suspects(err error, sent []option) []option {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, o := range sent {
-		if !s.accepted[o.key()] && (refused.Status != http.StatusInternalServerError || o.field == formatField) {
+		if !s.accepted[o.key()] && (refused.Status != http.StatusInternalServerError || o.field != promptField) {
 			return []option{o}
 		}
 	}
 	return nil
+}
+
+// lasting returns those of the suspects that later requests should leave out too. Speaches answers an unknown language
+// with a bare server error, but so does any service that has a bad moment.
+func lasting(err error, suspects []option) []option {
+	refused, ok := errors.AsType[*ResponseError](err)
+	isUnexplained := ok && refused.Status == http.StatusInternalServerError &&
+		!strings.Contains(strings.ToLower(refused.message), languageField)
+	return slices.DeleteFunc(slices.Clone(suspects), func(o option) bool {
+		return isUnexplained && o.field == languageField
+	})
 }
 
 // learn records that a request succeeded with some options, as soon as others were left out.

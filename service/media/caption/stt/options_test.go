@@ -26,6 +26,7 @@ func TestInventedSegmentsAreDropped(t *testing.T) {
 		"doubted, but confident": {one("0.7", "-0.4"), "Hi."},
 		"doubted and unsure":     {one("0.7", "-1.2"), ""},
 		"a stock phrase":         {one("0.9", "-0.3"), ""},
+		"doubted by whisper.cpp": {`{"detected_language_probability":1,` + one("0.9", "-0.1")[1:], "Hi."},
 		"vLLM":                   {one("null", "-0.1"), "Hi."},
 		"no segments":            {`{"text":"Hi.","segments":null}`, "Hi."},
 		"foreign segments":       {`{"text":"Hi.","segments":[{"no_speech_prob":"low"}]}`, "Hi."},

@@ -78,6 +78,9 @@ func IsOutage(err error) bool {
 // without the prompt if the service echoes that.
 func (e *Engine) recognize(ctx context.Context, pcm []int16, hints Hints) (string, error) {
 	terms, language := hints.terms(), hints.languageCode()
+	if language == "" && e.settings.Language == "" {
+		language = hints.Usual.assumeFor(durationOf(pcm))
+	}
 	if language == e.settings.Language {
 		language = ""
 	}
@@ -85,11 +88,11 @@ func (e *Engine) recognize(ctx context.Context, pcm []int16, hints Hints) (strin
 	options := e.support.usable(option{formatField, "verbose_json"}, prompt, option{languageField, language})
 	var refused []option
 	for {
-		text, err := e.send(ctx, pcm, hints.Ends, options, language == "")
+		text, err := e.send(ctx, pcm, hints, options, language == "")
 		without := e.support.suspects(err, options)
 		switch {
 		case len(without) > 0:
-			refused = without
+			refused = lasting(err, without)
 		case err != nil:
 			return "", err
 		case slices.Contains(options, prompt) && echoes(text, terms):
@@ -106,7 +109,7 @@ func (e *Engine) recognize(ctx context.Context, pcm []int16, hints Hints) (strin
 func (e *Engine) send(
 	ctx context.Context,
 	pcm []int16,
-	ends []int,
+	hints Hints,
 	options []option,
 	defaultLanguage bool,
 ) (string, error) {
@@ -114,30 +117,36 @@ func (e *Engine) send(
 	if defaultLanguage {
 		fields[languageField] = e.settings.Language
 	}
-	if e.detectsTwice.Load() {
-		fields["no_language_probabilities"] = "true" // ggml-org/whisper.cpp, pull request 3328
-	}
+	e.whisperCpp.addFields(fields, durationOf(pcm))
 	for _, o := range options {
 		fields[o.field] = o.value
 	}
 	began := time.Now()
-	text, err := e.post(ctx, pcm, ends, fields)
-	switch {
-	case err == nil:
-		e.requests.WithLabelValues("ok").Inc()
-		e.audio.Add(durationOf(pcm).Seconds())
-		e.durations.Observe(time.Since(began).Seconds())
-	case !errors.Is(ctx.Err(), context.Canceled):
-		e.requests.WithLabelValues("failed").Inc()
+	result, err := e.post(ctx, pcm, fields)
+	if err != nil {
+		if !errors.Is(ctx.Err(), context.Canceled) {
+			e.requests.WithLabelValues("failed").Inc()
+		}
+		return "", err
 	}
-	return clean(text), err
+	e.requests.WithLabelValues("ok").Inc()
+	e.audio.Add(durationOf(pcm).Seconds())
+	e.durations.Observe(time.Since(began).Seconds())
+	e.whisperCpp.observe(result, time.Since(began))
+	e.whisperCpp.dropDoubt(result)
+	result.inNoise = isNoisy(pcm)
+	text := clean(result.spoken(durationOf(pcm), timesOf(pcm, hints.Ends)...))
+	if detected, ok := result.Language.(string); ok && text != "" && fields[languageField] == "" {
+		hints.Usual.learn(detected, durationOf(pcm))
+	}
+	return text, nil
 }
 
-func (e *Engine) post(ctx context.Context, pcm []int16, ends []int, fields map[string]string) (string, error) {
+func (e *Engine) post(ctx context.Context, pcm []int16, fields map[string]string) (transcription, error) {
 	body, contentType := form(pcm, fields)
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, e.endpoint, body)
 	if err != nil {
-		return "", redact.Error(err)
+		return transcription{}, redact.Error(err)
 	}
 	request.Header.Set("Content-Type", contentType)
 	if e.settings.Key != "" {
@@ -145,25 +154,22 @@ func (e *Engine) post(ctx context.Context, pcm []int16, ends []int, fields map[s
 	}
 	response, err := e.client.Do(request)
 	if err != nil {
-		return "", redact.Error(err)
+		return transcription{}, redact.Error(err)
 	}
 	defer response.Body.Close() //nolint:errcheck // it was read
 	content, err := io.ReadAll(io.LimitReader(response.Body, maxResponse))
 	if err != nil {
-		return "", fmt.Errorf("read response: %w", err)
+		return transcription{}, fmt.Errorf("read response: %w", err)
 	}
 	result, refused := parse(response.StatusCode, content)
 	if refused == nil {
-		if result.DetectedLanguageProbability != nil {
-			e.detectsTwice.Store(true)
-		}
-		return result.spoken(durationOf(pcm), timesOf(pcm, ends)...), nil
+		return result, nil
 	}
 	refused.retryAfter = retry.After(response.Header, time.Now(), maxRetryAfter)
 	if e.settings.Key != "" {
 		refused.message = strings.ReplaceAll(refused.message, e.settings.Key, "[key]")
 	}
-	return "", refused
+	return transcription{}, refused
 }
 
 // parse reads a response. OpenAI's errors are objects. Those of whisper.cpp are strings (examples/server/server.cpp),

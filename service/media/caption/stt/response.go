@@ -1,17 +1,10 @@
 package stt
 
 import (
-	"bytes"
-	"compress/zlib"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 )
-
-// A segment is dropped if the model doubts that it is speech, and is unsure of its words, as in Whisper's own decoder
-// (openai/whisper, transcribe.py). Invented stock phrases have confident words, so a higher doubt is enough by itself.
-const doubtful, unsure, noSpeech = 0.6, -1.0, 0.8
 
 // transcription is a successful response.
 type transcription struct {
@@ -19,6 +12,10 @@ type transcription struct {
 	Segments []segment `json:"segments"` // only in verbose_json
 	// DetectedLanguageProbability is an addition of whisper.cpp, for which it runs the model a second time.
 	DetectedLanguageProbability *float64 `json:"detected_language_probability"`
+	// Language is a name or a code, in verbose_json.
+	Language any `json:"language"`
+
+	inNoise bool // see isNoisy
 }
 
 // segment has the fields that OpenAI, whisper.cpp and Speaches share. vLLM sends null as no_speech_prob.
@@ -27,31 +24,6 @@ type segment struct {
 	Start, End   float64  // in seconds
 	NoSpeechProb float64  `json:"no_speech_prob"`
 	AvgLogprob   *float64 `json:"avg_logprob"`
-}
-
-func (s segment) isInvented() bool {
-	return s.NoSpeechProb > noSpeech || s.NoSpeechProb > doubtful && (s.AvgLogprob == nil || *s.AvgLogprob < unsure) ||
-		isLoop(s.Text) || credit.MatchString(s.Text)
-}
-
-// credit matches a text that is only the credit of subtitles, in several languages. Whisper has learned it from videos,
-// and gives it confidently for noise (openai/whisper, discussion 928).
-var credit = regexp.MustCompile(`(?i)^\s*(?:由\s*Amara\.org.{0,8}字幕|` +
-	`(?:字幕|subt[ií]t|sous-titr|untertitel|legendas|sottotitoli|ondertitel|napisy).{0,45}Amara\.org)` +
-	`(?:\s*(?:community|-Community|gemeenschap|社[区區群]提供))?[\s.。!]*$`)
-
-// isLoop reports whether a model got stuck repeating itself. This is Whisper's own test (compression_ratio_threshold),
-// which not every service applies or reports.
-func isLoop(text string) bool {
-	const maxRatio, shortest = 2.4, 60 // people do repeat a few words
-	if len(text) < shortest {
-		return false
-	}
-	var compressed bytes.Buffer
-	w := zlib.NewWriter(&compressed)
-	_, _ = w.Write([]byte(text)) // writing to a buffer cannot fail
-	_ = w.Close()
-	return float64(len(text)) > maxRatio*float64(compressed.Len())
 }
 
 // maxSkipped is the audio, in seconds, that segments may leave uncovered. An utterance has only far shorter pauses, but
@@ -101,13 +73,14 @@ func (t transcription) withSkips(audio time.Duration, ends []float64) (all []seg
 // spoken returns the text of some audio, with an omission for each segment that the model has skipped or may have
 // invented. ends are those of its utterances, in seconds.
 func (t transcription) spoken(audio time.Duration, ends ...float64) string {
-	if credit.MatchString(*t.Text) {
+	isInvented := func(s segment) bool { return s.isInvented(t.inNoise) }
+	if credit.MatchString(*t.Text) || len(t.Segments) == 0 && isInvented(segment{Text: *t.Text}) {
 		return omission
 	}
 	segments := t.withSkips(audio, ends)
 	// whisper.cpp ends each segment with a line break, which can be inside a word.
 	wrapped := len(segments) > 1 && strings.Contains(strings.TrimSpace(*t.Text), "\n")
-	if !wrapped && !slices.ContainsFunc(segments, segment.isInvented) {
+	if !wrapped && !slices.ContainsFunc(segments, isInvented) {
 		return *t.Text
 	}
 	var parts []string
@@ -116,7 +89,7 @@ func (t transcription) spoken(audio time.Duration, ends ...float64) string {
 		if strings.HasPrefix(s.Text, " ") {
 			separator = "" // the segments have their own spaces
 		}
-		if s.isInvented() {
+		if isInvented(s) {
 			s.Text = " " + omission + " "
 		}
 		parts = append(parts, s.Text)

@@ -499,7 +499,7 @@ export interface CheckFinding {
 
 /** The result of one of the checks of `hubbub doctor`. */
 export interface CheckResult {
-  readonly name: "configuration" | "database" | "search" | "uploads" | "backups" | "disk" | "restore";
+  readonly name: "configuration" | "database" | "search" | "uploads" | "backups" | "disk" | "restore" | "speech";
   /**
    * The highest severity among the findings that were not repaired. `skipped`: it does not apply,
    * or needs the database.

@@ -18,6 +18,7 @@ export const health = {
     backups: "Backups",
     disk: "Disk space",
     restore: "Pending restore",
+    speech: "Speech-to-text",
   },
   details: "Details",
   more: (n: number) => `${n} more not shown`,
@@ -46,6 +47,8 @@ export const health = {
       `${plural(n, "stored file is", "stored files are")} not in the database, which may have been lost. Keep the files, and run \`hubbub restore\`.`,
     backups_foreign: (n: number) =>
       `${plural(n, "backup has", "backups have")} other data than this server. If it has lost its data, run \`hubbub restore\`. Otherwise, move them elsewhere.`,
+    speech_failed: () =>
+      "The speech-to-text service transcribes nothing. Check that it runs, its key, and `--transcribe-model`.",
     backup_failed: () => "The last backup, or the deletion of old ones, failed. Fix the cause in the details.",
     backups_absent: () =>
       "The folder for backups doesn’t exist. Check that its disk is mounted, and restart the server.",

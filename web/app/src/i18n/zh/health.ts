@@ -17,6 +17,7 @@ export const health: typeof en.health = {
     backups: "备份",
     disk: "磁盘空间",
     restore: "待执行的恢复",
+    speech: "语音转文字",
   },
   details: "详情",
   more: (n) => `另有 ${n} 项未显示`,
@@ -42,6 +43,7 @@ export const health: typeof en.health = {
       `${n} 个已存储的文件不在数据库中，数据库可能已丢失。请保留这些文件，并运行 \`hubbub restore\`。`,
     backups_foreign: (n) =>
       `${n} 个备份的数据不属于此服务器。如果服务器的数据已丢失，请运行 \`hubbub restore\`；否则请将它们移到别处。`,
+    speech_failed: () => "语音转文字服务无法转写。请检查它是否在运行，以及密钥和 `--transcribe-model`。",
     backup_failed: () => "上次备份或删除旧备份失败。请排除详情中的原因。",
     backups_absent: () => "备份文件夹不存在。请确认其磁盘已挂载，然后重启服务器。",
     backups_off: () => "未开启定时备份。请将 `backups` 设为另一块磁盘上的文件夹或一个存储桶。",
