@@ -12,6 +12,7 @@ function run(resume) {
     const { id, result, error, method, params } = JSON.parse(data);
     if (error?.code === 503) return socket.close(3000); // try again
     if (error || result?.removed) throw new Error(error?.message ?? result.removed);
+    if (method === "audio_dropped") console.error("Not heard:", params.reason); // as after a host's mute
     if (id === "connect") {
       resume = result.resume;
       send("open_audio", { rate: 16000 });

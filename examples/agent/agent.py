@@ -24,6 +24,8 @@ async def main(resume=""):
                     case {"id": "connect", "result": {"resume": resume}}:
                         await send("open_audio", rate=16000)
                         await send("join", room=ROOM)
+                    case {"method": "audio_dropped", "params": {"reason": reason}}:  # as after a host's mute
+                        print("Not heard:", reason, file=sys.stderr)
                     case {"method": "speaking", "params": {"speaking": True}}:  # somebody interrupts
                         heard = heard[-10:]
                         await send("clear_audio")

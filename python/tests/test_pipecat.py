@@ -2,7 +2,13 @@ import asyncio
 import contextlib
 
 import pytest
-from pipecat.frames.frames import InputAudioRawFrame, InterruptionFrame, OutputAudioRawFrame
+from pipecat.frames.frames import (
+    InputAudioRawFrame,
+    InterruptionFrame,
+    LLMFullResponseStartFrame,
+    OutputAudioRawFrame,
+    TTSAudioRawFrame,
+)
 from pipecat.pipeline.pipeline import Pipeline
 from pipecat.pipeline.worker import PipelineWorker
 from pipecat.processors.frame_processor import FrameProcessor
@@ -118,6 +124,27 @@ async def test_an_interruption_drops_the_rest_of_an_answer(connect, start_agent)
     await hears(ada, 0)
     await agent.say(900, 60)
     await hears(ada, 900)
+
+
+async def test_others_see_the_agents_state(connect, start_agent):
+    ada = await connect("bot:ada", "tea")
+    agent = start_agent(room="tea")
+
+    async def shows(state):
+        def has_state(params):
+            return params["participant"]["attributes"].get("agentState") == state
+
+        return (await event(ada, "participant_updated", has_state))["participant"]["attributes"]
+
+    listening = await shows("listening")
+    await agent.transport.client.call("update", attributes=listening | {"mood": "calm"})
+    await event(ada, "participant_updated", lambda params: "mood" in params["participant"]["attributes"])
+    await agent.worker.queue_frame(LLMFullResponseStartFrame())
+    assert (await shows("thinking"))["mood"] == "calm"
+    await agent.worker.queue_frame(TTSAudioRawFrame(tone(400, 60), sample_rate=16000, num_channels=1))
+    await shows("speaking")
+    await agent.worker.queue_frame(InterruptionFrame())
+    await shows("listening")
 
 
 async def test_audio_is_sent_in_real_time(connect, start_agent):

@@ -13,6 +13,7 @@ from pipecat.transports.base_transport import TransportParams
 
 from hubbub import Client, HubbubError
 from hubbub.messages import BYTES_PER_SAMPLE
+from hubbub.pipecat.state import StatePublisher
 
 # The server's queue makes a gap when it runs empty (docs/protocol/pcm.md).
 _LEAD_SECONDS = 0.2
@@ -22,6 +23,7 @@ class Owner(Protocol):
     """What the processors need of their transport."""
 
     client: Client | None
+    state_publisher: StatePublisher
 
     def processor_started(self, processor: FrameProcessor) -> None:
         """Notes that a processor is ready for audio."""
@@ -86,6 +88,12 @@ class HubbubOutput(BaseOutputTransport):
         if client := self._connected_client():
             with suppress(HubbubError):  # a lost connection empties the queue too
                 await client.call("clear_audio")
+
+    async def push_frame(self, frame: Frame, direction: FrameDirection = FrameDirection.DOWNSTREAM) -> None:
+        """Also follows the agent's state. Frames pass here in step with the audio."""
+        if direction is FrameDirection.DOWNSTREAM:
+            self._owner.state_publisher.follow(frame)
+        await super().push_frame(frame, direction)
 
     async def write_audio_frame(self, frame: OutputAudioRawFrame) -> bool:
         """Sends audio and reports whether that has worked. Audio during an outage is skipped, at the same pace."""

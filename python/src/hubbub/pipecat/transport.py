@@ -13,6 +13,7 @@ from hubbub import Audio, AudioFormat, Client, Event, Json, Token
 from hubbub.connection import signaling_url
 from hubbub.pipecat.calls import CallState, OneCall
 from hubbub.pipecat.processors import HubbubInput, HubbubOutput
+from hubbub.pipecat.state import StatePublisher
 
 _HANDLERS = (
     "on_connected",
@@ -67,6 +68,7 @@ class HubbubTransport(BaseTransport):
             raise ValueError("a transport is in a room or in a call: pass only one of them")
         super().__init__()
         self.client: Client | None = None
+        self.state_publisher = StatePublisher()
         self._url = signaling_url(url)
         self._token = token
         self._room = room
@@ -117,10 +119,7 @@ class HubbubTransport(BaseTransport):
             async with Client(self._url, self._token, audio=audio, ssl=self._ssl) as client:
                 self.client = client
                 await head.push_frame(BotConnectedFrame())
-                if self._room is None:
-                    await self._serve_call(client)
-                else:
-                    await self._serve_room(client, self._room)
+                await self._serve(client)
         except Exception as error:  # noqa: BLE001 - the pipeline gets it
             await head.push_error(f"Hubbub: {error}", exception=error, force_treat_as_permanent=True)
         finally:
@@ -128,10 +127,21 @@ class HubbubTransport(BaseTransport):
                 await self._call_event_handler("on_disconnected")
         await head.push_frame(CancelWorkerFrame(), FrameDirection.UPSTREAM)
 
+    async def _serve(self, client: Client) -> None:
+        publishing = asyncio.create_task(self.state_publisher.run(client), name="hubbub agent state")
+        try:
+            if self._room is None:
+                await self._serve_call(client)
+            else:
+                await self._serve_room(client, self._room)
+        finally:
+            publishing.cancel()
+            await asyncio.wait([publishing])
+
     async def _serve_room(self, client: Client, room: str) -> None:
         await client.call("join", room=room)
         await self._call_event_handler("on_connected")
-        await self._meet_everybody(client)
+        await self._enter(client)
         async for item in client:
             await self._handle(item)
             if isinstance(item, Event) and item.name == "participant_left" and client.room is None:
@@ -146,7 +156,7 @@ class HubbubTransport(BaseTransport):
                 await self._follow_call(one, item)
                 if before is not CallState.JOINED and one.state is CallState.JOINED:
                     await self._call_event_handler("on_call_started", one.call)
-                    await self._meet_everybody(client)
+                    await self._enter(client)
                 await self._handle(item)
                 if one.state is CallState.OVER:
                     await self._call_event_handler("on_call_ended", one.call)
@@ -179,11 +189,14 @@ class HubbubTransport(BaseTransport):
                 logger.warning(f"{self}: the agent is not heard: {reason}")
             case Event("audio_played"):
                 self._reported_drop = None
+            case Event("connected"):
+                self.state_publisher.refresh()
             case Event("disconnected", {"reason": reason}):
                 logger.warning(f"{self}: reconnecting: {reason}")
         await self._call_event_handler("on_event", item)
 
-    async def _meet_everybody(self, client: Client) -> None:
+    async def _enter(self, client: Client) -> None:
+        self.state_publisher.refresh()
         if client.room:
             for participant in client.room.others().values():
                 await self._meet(participant)

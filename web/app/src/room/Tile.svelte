@@ -11,7 +11,7 @@
   import { contextMenu } from "../ui/context-menu";
   import Icon from "../ui/Icon.svelte";
   import { portraitAspect, type Layout } from "./layout";
-  import { attributesOf } from "../state/room/attributes";
+  import { agentStateOf, attributesOf } from "../state/room/attributes";
 
   interface Props {
     person: Participant;
@@ -56,6 +56,7 @@
   // What they last published is outdated while they are away.
   const quality = $derived(own ? video.ownQuality(transport.qualityScore) : away ? "lost" : published.quality);
   const held = $derived(isOnHold(person));
+  const agentState = $derived(away ? undefined : agentStateOf(person));
   const track = $derived(video.of(person, "camera"));
   const status = $derived(video.status(person, "camera"));
   const whyAbsent = $derived(video.whyAbsent(person, "camera"));
@@ -90,6 +91,7 @@
       listener && t.listener,
       away && t.reconnecting,
       held && language.t.phone.onHold,
+      agentState && t.agent[agentState],
       person.serverMuted ? language.t.safety.serverMuted : muted && !listener && t.muted,
       blocked && language.t.safety.blocked,
       person.camera && t.camera,
@@ -189,6 +191,7 @@
         <Icon name="hand" size={density === "compact" ? 15 : 20} />{#if place > 0}<b>{place}</b>{/if}
       </span>
     {/if}
+    {#if agentState}<span class="agent {agentState}" data-testid="tile-agent-state">{t.agent[agentState]}</span>{/if}
     {#if roster.whispering.has(person.id)}
       <span class="chip state" data-testid="tile-whispering" title={language.t.aside.seen}>
         <Icon name="whisper" size={density === "compact" ? 14 : 18} />
@@ -373,6 +376,24 @@
     background: var(--ember);
     color: var(--ember-ink);
     animation: raise 0.7s var(--ease);
+  }
+  .agent {
+    position: absolute;
+    top: -4px;
+    left: 50%;
+    translate: -50%;
+    padding: 0 8px;
+    border-radius: 999px;
+    background: var(--surface);
+    box-shadow: 0 1px 4px var(--shade);
+    font-size: 0.75rem;
+    font-weight: 600;
+    line-height: 1.7;
+    white-space: nowrap;
+  }
+  .agent:not(.listening) {
+    background: var(--ember);
+    color: var(--ember-ink);
   }
   .hand:has(b) {
     display: flex;

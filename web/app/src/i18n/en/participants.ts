@@ -30,6 +30,7 @@ export const tile = {
   host: "host",
   listener: "listener",
   reconnecting: "reconnecting…",
+  agent: { listening: "Listening", thinking: "Thinking", speaking: "Speaking" },
   mutedForYou: "muted for you",
   quietened: (percent: number) => `volume ${percent} %`,
   quality: {

@@ -28,6 +28,7 @@ export const tile: typeof en.tile = {
   host: "主持人",
   listener: "听众",
   reconnecting: "正在重连…",
+  agent: { listening: "正在听", thinking: "思考中", speaking: "说话中" },
   mutedForYou: "已对您静音",
   quietened: (percent) => `音量 ${percent}%`,
   quality: { good: "网络良好", fair: "网络一般", poor: "网络较差", lost: "连接中断", unknown: "" },

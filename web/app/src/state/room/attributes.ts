@@ -13,6 +13,14 @@ export function attributesOf(person: Participant): PublishedAttributes {
   return { quality: scores.includes(quality) ? (quality as QualityScore) : "unknown", deafened: deafened === "yes" };
 }
 
+export type AgentState = (typeof agentStates)[number];
+const agentStates = ["listening", "thinking", "speaking"] as const;
+
+/** What a voice agent says that it is doing. */
+export function agentStateOf(person: Participant): AgentState | undefined {
+  return agentStates.find((state) => state === person.attributes["agentState"]);
+}
+
 /** Whether the participant's microphone is in music mode. */
 export function playsMusic(person: Participant): boolean {
   return person.attributes["music"] === "yes";
