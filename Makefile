@@ -69,6 +69,9 @@ STEP := $(CURDIR)/scripts/step
 export PYTHON ?= python3
 PYTHON_TOOLS := $(CURDIR)/.cache/python/bin
 PYTHON_STAMP := .cache/python/installed
+# Speech models and their tools, about 7 GB. Only a release check and a measurement need them.
+export SPEECH_TOOLS := $(CURDIR)/.cache/speech-tools/bin
+SPEECH_STAMP := .cache/speech-tools/installed
 
 NPM_STAMP := web/node_modules/.package-lock.json
 PAGE := web/dist/app/index.html
@@ -237,6 +240,11 @@ test-web-client: $(PAGE)
 test-python: build $(PYTHON_STAMP) ## Tests: The Python package, against the server; PYTEST='-k call' for some
 	cd python && $(STEP) 'Python tests' $(PYTHON_TOOLS)/pytest -q $(PYTEST)
 
+.PHONY: test-speech
+test-speech: build $(SPEECH_STAMP) ## Release checks: Test captions and the Pipecat example with real models, which it downloads
+	cd web/e2e && $(STEP) 'the Pipecat example' ../../scripts/with-speech-models npm run speech
+	$(STEP) 'captions with Whisper' scripts/with-speech-models go test -v -count=1 -timeout=60m -run=TestModel ./service/media/caption/stt
+
 .PHONY: test-model
 test-model: build ## Tests: Search generated steps for an unnamed listener; MODEL_SEED=7 MODEL_SECONDS=600 for others
 	cd web/e2e && $(STEP) 'model test' npm run model
@@ -273,11 +281,18 @@ e2e-webkit: build ## Tests: Sign-in, chat and settings in WebKitGTK
 kills: ## Release checks: Kill servers and databases 200 times, and check that no acknowledged message is lost (10 min)
 	go test -run=SurvivesKill -count=1 -timeout=60m ./cmd/hubbub/test/outage -kills=100
 
-MEASUREMENTS := first-load main-thread hidden-page join-time first-picture lip-sync noise lossy-sound merged-sound listen-start call-conditions delay push-to-talk encryption
+MEASUREMENTS := first-load main-thread hidden-page join-time first-picture lip-sync noise lossy-sound merged-sound listen-start call-conditions delay push-to-talk encryption voice-quality
+RECORDINGS := $(CURDIR)/bin/voice-quality
 
 .PHONY: measure $(MEASUREMENTS)
-measure: build ## Benchmarks: Measure in Chromium; WHAT=join-time, or another from web/e2e/README.md
-ifneq ($(filter call-conditions delay push-to-talk,$(WHAT)),)
+measure: build $(if $(filter voice-quality,$(WHAT)),$(SPEECH_STAMP)) ## Benchmarks: Measure in Chromium; WHAT=join-time, or another from web/e2e/README.md
+ifeq ($(WHAT),voice-quality)
+	$(SPEECH_TOOLS)/python test/speech/passage.py $(RECORDINGS)
+	rm -f $(RECORDINGS)/recordings.jsonl
+	cd web/e2e && RECORDINGS=$(RECORDINGS) $(if $(BINARY),BINARY=$(abspath $(BINARY))) ../../scripts/in-network-namespace \
+		../../scripts/with-null-audio npm run conditions -- voice-quality
+	$(SPEECH_TOOLS)/python test/speech/score.py $(RECORDINGS)
+else ifneq ($(filter call-conditions delay push-to-talk,$(WHAT)),)
 	$(if $(filter push-to-talk,$(WHAT)),go build -o bin/test/hubbub-ptt ./cmd/hubbub-ptt)
 	cd web/e2e && $(if $(BINARY),BINARY=$(abspath $(BINARY))) ../../scripts/in-network-namespace \
 		$(if $(IN_FIREFOX)$(filter delay push-to-talk,$(WHAT)),../../scripts/with-null-audio) \
@@ -320,10 +335,12 @@ lint-web: $(NPM_STAMP)
 	cd web && $(STEP) Prettier npm run format:check
 	cd web && $(STEP) ESLint npm run lint
 
+PYTHON_SOURCES := . ../examples/pipecat ../test/speech
+
 .PHONY: lint-python
 lint-python: $(PYTHON_STAMP)
-	cd python && $(STEP) ruff $(PYTHON_TOOLS)/ruff check
-	cd python && $(STEP) 'ruff format' $(PYTHON_TOOLS)/ruff format --check
+	cd python && $(STEP) ruff $(PYTHON_TOOLS)/ruff check --config pyproject.toml $(PYTHON_SOURCES)
+	cd python && $(STEP) 'ruff format' $(PYTHON_TOOLS)/ruff format --check --config pyproject.toml $(PYTHON_SOURCES)
 	cd python && $(STEP) mypy $(PYTHON_TOOLS)/mypy
 
 .PHONY: fmt
@@ -340,7 +357,7 @@ fmt-web:
 
 .PHONY: fmt-python
 fmt-python: $(PYTHON_STAMP)
-	cd python && $(PYTHON_TOOLS)/ruff format
+	cd python && $(PYTHON_TOOLS)/ruff format --config pyproject.toml $(PYTHON_SOURCES)
 
 .PHONY: fuzz
 fuzz: ## Tests: Run property tests and the model test with new seeds, and each fuzz target for FUZZTIME (30s)
@@ -480,6 +497,12 @@ $(PYTHON_STAMP): python/pyproject.toml python/requirements-dev.txt | $(if $(filt
 	$(PYTHON) -m venv --clear $(@D)
 	$(STEP) 'pip install' $(PYTHON_TOOLS)/pip install --quiet --no-compile --disable-pip-version-check \
 		-r python/requirements-dev.txt -e python
+	@touch $@
+
+$(SPEECH_STAMP): test/speech/requirements.txt examples/pipecat/requirements.txt
+	scripts/fetch-speech-corpus
+	$(PYTHON) -m venv $(@D)
+	$(STEP) 'pip install' $(SPEECH_TOOLS)/pip install --quiet --no-compile --disable-pip-version-check -r $< -e python
 	@touch $@
 
 $(PAGE): $(NPM_STAMP) $(PAGE_SOURCES)

@@ -26,6 +26,8 @@ export interface CaseOptions {
   flags?: string[];
   /** Whether the app is served through nginx. */
   nginx?: boolean;
+  /** Whether the room is end-to-end encrypted. The default is that of the run. */
+  encrypted?: boolean;
 }
 
 /** Declares a case, which `id` selects. */
@@ -63,13 +65,13 @@ export function setUpComparison(): Compare {
     emptyPage.close();
   });
 
-  return (id, title, measure, { direct = true, flags = [], nginx = false } = {}) => {
+  return (id, title, measure, { direct = true, flags = [], nginx = false, encrypted } = {}) => {
     test(id, async () => {
       const cells = ["failed", "–"];
       const server = await Server.start({ mediaIP: settings.mediaIP, binary: settings.binary, flags });
       const proxy = nginx ? await startNginx(server.port) : undefined;
       try {
-        const call = new Call("hubbub", browserFor, throughHubbub((proxy ?? server).port), server.pid);
+        const call = new Call("hubbub", browserFor, throughHubbub((proxy ?? server).port, encrypted), server.pid);
         cells[0] = await run(id, call, measure);
         if (!direct || !settings.direct) return;
         const address = `http://localhost:${(emptyPage.address() as AddressInfo).port}`;

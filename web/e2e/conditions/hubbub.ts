@@ -6,12 +6,13 @@ import { settings } from "./settings.ts";
 export const ROOM = "conditions";
 
 /** Connects the participants in a room of the web app at a port. */
-export function throughHubbub(served: number): Connect {
+export function throughHubbub(served: number, encrypted = settings.encrypted): Connect {
   return async (participants, link) => {
-    const path = `/r/${ROOM}${settings.encrypted ? `#k=${newRoomKey()}` : ""}`;
+    const path = `/r/${ROOM}${encrypted ? `#k=${newRoomKey()}` : ""}`;
     for (const participant of participants) {
       const port = participant.linked ? await link.portFor("tcp", "127.0.0.1", served) : served;
       await join(participant, `http://localhost:${port}${path}`);
+      if (encrypted) await participant.page.waitForSelector("[data-testid=encryption][data-state=on]");
     }
     for (const { page, camera, screen } of participants) {
       if (camera) await click(page, "[data-testid=camera]");
@@ -28,7 +29,6 @@ async function join({ page, name, voice }: Participant, address: string): Promis
   await click(page, `[data-testid=lobby-mode-${voice ? "talk" : "muted"}]`);
   await click(page, "[data-testid=join]");
   await page.waitForSelector("[data-testid=room][data-state=connected][data-media=connected]");
-  if (settings.encrypted) await page.waitForSelector("[data-testid=encryption][data-state=on]");
 }
 
 /** Gives a camera a tile that is worth 720p. */

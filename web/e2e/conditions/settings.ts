@@ -29,6 +29,8 @@ export const settings = {
   seconds: seconds(env.DURATION),
   /** A directory for a screenshot of each participant at the end of each case. */
   screenshots: env.SCREENSHOTS || undefined,
+  /** The directory with the passage of `voice-quality`, which also gets its recordings. */
+  recordings: env.RECORDINGS ?? "",
   /** The address of the namespace's interface, which carries all media. */
   mediaIP: address(env.HUBBUB_TEST_MEDIA_IP),
 };

@@ -38,8 +38,13 @@ export function environmentOf(jack: Devices): Record<string, string> {
 }
 
 /** Plays a spoken sentence of 3 s into a microphone. */
-export async function say(mouth: Mouth): Promise<void> {
-  await run("paplay", [`--device=${mouth}`, "--latency-msec=100", SENTENCE]);
+export function say(mouth: Mouth): Promise<void> {
+  return play(mouth, SENTENCE);
+}
+
+/** Plays a WAV file into a microphone. */
+export async function play(mouth: Mouth, path: string): Promise<void> {
+  await run("paplay", [`--device=${mouth}`, "--latency-msec=100", path]);
 }
 
 /** Returns a function that plays the first second of the sentence without delay, from its first syllable on. */
