@@ -2,7 +2,11 @@ import { defineConfig } from "@playwright/test";
 import type { WorkerFixtures } from "./src/fixtures.ts";
 import playwright from "./playwright.config.ts";
 
-const { projects: _, ...tests } = playwright;
-
 /** Tests with real models, which `scripts/with-speech-models` serves. The first use of a model downloads it. */
-export default defineConfig<object, WorkerFixtures>({ ...tests, testDir: "speech", workers: 1, timeout: 900_000 });
+export default defineConfig<object, WorkerFixtures>({
+  ...playwright,
+  projects: [{}],
+  testDir: "speech",
+  workers: 1,
+  timeout: 900_000,
+});

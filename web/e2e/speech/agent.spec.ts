@@ -16,7 +16,7 @@ async function startAgent(url: string, token: string): Promise<() => Promise<voi
   const env = { ...process.env, HUBBUB: url, TOKEN: token };
   const agent = spawn(PYTHON, [EXAMPLE], { env, stdio: ["ignore", "pipe", "inherit"] });
   const exited = once(agent, "exit");
-  const [first] = await Promise.race([once(agent.stdout, "data"), exited]);
+  const first = await Promise.race([once(agent.stdout, "data"), exited]);
   expect(String(first)).toContain("ready");
   return async () => {
     agent.kill();
