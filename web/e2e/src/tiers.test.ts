@@ -14,6 +14,7 @@ const COMMANDS: Record<string, RegExp> = {
   "test/tiers/chromium.txt": /^e2e\/chromium\/.*\.spec\.ts$/,
   "make test-all": /^e2e\/(firefox|webkit)\/.*\.test\.ts$/,
   "make upgrade, make screenshots and make measure": /^e2e\/(upgrade|screenshots|measure)\/.*\.spec\.ts$/,
+  "make test-speech": /^e2e\/speech\/.*\.spec\.ts$/,
   "make firewalls and make measure": /^e2e\/(firewalls|conditions)\/.*\.test\.ts$/,
 };
 
