@@ -182,6 +182,20 @@ func rollingKeyRotation(t *testing.T, cluster *testNet) {
 	}
 }
 
+func TestPredecessorIsIgnoredUntilTheStart(t *testing.T) {
+	m, err := NewMembers(MembersConfig{Name: "a", Listen: "127.0.0.1:0", Keys: [][]byte{testKey}})
+	require.NoError(t, err)
+	defer func() { assert.NoError(t, m.Close(t.Context())) }()
+	earlier := m.Self()
+	earlier.Boot = "earlier"
+	meta, err := encodeMeta(earlier)
+	require.NoError(t, err)
+	gossip := &memberlist.Node{Name: "a", Addr: earlier.Addr.Addr().AsSlice(), Port: earlier.Addr.Port(), Meta: meta}
+	require.ErrorIs(t, gossipEvents{m}.NotifyAlive(gossip), errNotStarted)
+	require.NoError(t, m.Start())
+	assert.NoError(t, gossipEvents{m}.NotifyAlive(gossip), "memberlist must see it, to refute it")
+}
+
 func TestMembersConfiguration(t *testing.T) {
 	good := MembersConfig{Name: "a", Listen: ":0", Keys: [][]byte{testKey}}
 	m, err := NewMembers(good)

@@ -178,12 +178,17 @@ func (e gossipEvents) NotifyMerge(peers []*memberlist.Node) error {
 	return nil
 }
 
-// NotifyAlive implements memberlist.AliveDelegate. It refuses nodes with invalid metadata, those that are too old, and
-// more than maxMembers nodes.
+// NotifyAlive implements memberlist.AliveDelegate. It refuses nodes with invalid metadata, those that are too old, more
+// than maxMembers nodes, and gossip about this node's earlier process until this one has started.
 func (e gossipEvents) NotifyAlive(n *memberlist.Node) error {
 	member, err := decodeNode(n)
 	if err != nil {
 		return err
+	}
+	// memberlist reads packets before it announces this node. If it refutes a predecessor in between, it takes its own
+	// announcement for outdated, and stays dead for good (Create, setAlive and aliveNode in memberlist).
+	if self := e.m.Self(); member.Name == self.Name && member.Boot != self.Boot && e.m.started.Load() == nil {
+		return errNotStarted
 	}
 	if member.Capability < node.Oldest {
 		e.m.tooOld.Do(func() {
