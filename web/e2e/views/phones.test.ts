@@ -8,6 +8,7 @@ test("a host can mute somebody who appears muted, as a locked phone does", async
   for (const one of [ada, ben]) await one.enter("tea");
   await ben.get("mute").click();
   await expect(ada.tile(ben)).toHaveAttribute("data-muted", "true");
+  await expect(ada.tile(ada)).toHaveAttribute("data-role", "host");
   await ada.openMenu(ben);
   await ada.get("person-moderation").click();
   await expect(ada.get("person-mute")).toBeEnabled();
