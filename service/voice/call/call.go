@@ -108,6 +108,8 @@ type Calls struct {
 	stale  chan struct{} // signals that the access policy's facts have changed
 	// frameFor returns the notification of a state for one device, or nil for none.
 	frameFor func(to *online.Client, c Call) []byte
+	// delivered, if not nil, is called once a new state is in the table. It must not block.
+	delivered func(c Call)
 }
 
 // New starts the call service, which runs until ctx is done.
@@ -398,6 +400,9 @@ func (cs *Calls) deliver(c Call) {
 		cs.notify(step)
 	}
 	cs.table.mu.Unlock()
+	if len(updates) > 0 && cs.delivered != nil {
+		cs.delivered(c)
+	}
 	if len(updates) > 0 && c.endsRoom() {
 		cs.Tasks.Go(func() { cs.Clear(c.Room) })
 	}

@@ -89,6 +89,7 @@ func NewRings(ctx context.Context, cfg RingConfig) *Rings {
 	shared.Refused = rs.refused
 	rs.ringing = start(ctx, shared, kindRing, RingLimits(cfg.Grace))
 	rs.ringing.frameFor = ringFrameFor
+	rs.ringing.delivered = rs.acceptIfJoined
 	rpc.Handle(cfg.Hub.Nodes, kindAdmitted, rs.handleAdmitted)
 	return rs
 }
@@ -175,15 +176,20 @@ func (rs *Rings) place(ctx context.Context, c Call, callee calleeInfo, reply fun
 	reply(RingResult{ringObjectOf(c)})
 	rs.ringing.announce(c)
 	rs.ApplyPrivacy(c.To) // a block may have arrived meanwhile
-	rs.acceptIfJoined(ctx, c)
 	return nil
 }
 
-// acceptIfJoined stops a ring whose recipient has joined the room while it was being placed.
-func (rs *Rings) acceptIfJoined(ctx context.Context, c Call) {
-	inside, _ := rs.cfg.Rooms.Participants(ctx, c.Room) // on failure, it rings
-	if !c.isProposal() && includes(inside, c.To) {
-		rs.stopLater(c, Ended)
+// acceptIfJoined stops a ring whose recipient has joined the room before it reached their node. Only that node can tell,
+// since the sender's replica of the room may lag.
+func (rs *Rings) acceptIfJoined(c Call) {
+	if c.State != Ringing {
+		return
+	}
+	for _, client := range rs.cfg.Hub.Of(c.To) {
+		if c.invites(client.User, client.Seat.Room()) {
+			rs.stopLater(c, Ended)
+			return
+		}
 	}
 }
 

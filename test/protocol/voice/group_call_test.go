@@ -1,6 +1,7 @@
 package voice
 
 import (
+	"fmt"
 	"slices"
 	"sync"
 	"testing"
@@ -11,6 +12,7 @@ import (
 	"hubbub/signaling/client"
 	"hubbub/test/helpers/inprocess"
 	"hubbub/test/helpers/scenario"
+	"hubbub/test/helpers/simnet"
 	"hubbub/test/helpers/testclient"
 )
 
@@ -116,6 +118,37 @@ func TestMembersWhoCallTogetherDoNotKeepRingingEachOther(t *testing.T) {
 		for _, e := range testclient.Received[ringEvent](ada, "ring") {
 			require.False(t, e.Ring.To.ID != "cem" && e.Ring.State == "missed", "%+v", e.Ring)
 		}
+	})
+}
+
+func TestRingStopsThoughItsSenderHasNotSeenTheJoin(t *testing.T) {
+	const linkDelay = 200 * time.Millisecond
+	inprocess.TestSplittablePair(t, sharingRings(), func(t *testing.T, network *simnet.Network, a, b *inprocess.Server) {
+		a.Reader(t, "cem")
+		network.Degrade(1, 0, linkDelay)
+		rung := 0
+		for lead := time.Duration(0); lead < 6*linkDelay; lead += linkDelay / 4 {
+			name := fmt.Sprint("ada", lead.Milliseconds())
+			ada, ben := a.Reader(t, name), b.Reader(t, "friend-of-"+name)
+			_, room := openGroupChat(ben, name, "cem")
+			var joins sync.WaitGroup
+			joins.Go(func() { ben.In(room) })
+			time.Sleep(lead)
+			ada.In(room)
+			joins.Wait()
+			time.Sleep(10 * linkDelay)
+			var last ring
+			for _, e := range testclient.Received[ringEvent](ada, "ring") {
+				if e.Ring.To.ID == name {
+					last = e.Ring
+				}
+			}
+			if last.ID != "" {
+				rung++
+				require.Equal(t, "accepted", last.State, "joined %v later", lead)
+			}
+		}
+		require.Positive(t, rung)
 	})
 }
 

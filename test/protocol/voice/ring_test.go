@@ -46,13 +46,18 @@ func withTwoNodes(t *testing.T, test func(t *testing.T, a, b *inprocess.Server))
 		inprocess.Test(t, scenario.TokensOnly, func(t *testing.T, s *inprocess.Server) { test(t, s, s) })
 	})
 	t.Run("cluster", func(t *testing.T) {
-		calls := call.NewMemoryStore(call.DefaultLimits(inprocess.Grace), time.Now)
-		rings := call.NewMemoryStore(call.RingLimits(inprocess.Grace), time.Now)
-		inprocess.TestPair(t, func(cfg *server.Config) {
-			scenario.TokensOnly(cfg)
-			cfg.Calls, cfg.Rings = calls, rings
-		}, test)
+		inprocess.TestPair(t, sharingRings(), test)
 	})
+}
+
+// sharingRings gives all nodes the same stores, as Redis does.
+func sharingRings() func(*server.Config) {
+	calls := call.NewMemoryStore(call.DefaultLimits(inprocess.Grace), time.Now)
+	rings := call.NewMemoryStore(call.RingLimits(inprocess.Grace), time.Now)
+	return func(cfg *server.Config) {
+		scenario.TokensOnly(cfg)
+		cfg.Calls, cfg.Rings = calls, rings
+	}
 }
 
 func mustRingInto(p *person, user string) ring {
