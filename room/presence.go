@@ -27,6 +27,8 @@ type JoinRequest struct {
 	Admin bool
 	// Restriction is set by the user's node.
 	Restriction Restriction `json:",omitempty"`
+	// Silencing is that of the session that this one resumes. It needs node.GroupCalls.
+	Silencing Silencing `json:",omitzero"`
 	// KeyID is a one-way hash of the key of an end-to-end encrypted room, or empty without a key. It proves that the
 	// client has the key, so it is never sent to clients.
 	KeyID      string `json:",omitempty"`
@@ -104,6 +106,7 @@ func (r *Room) Join(now time.Time, j JoinRequest) (Participant, []Event, error) 
 		return m.Participant, events, nil
 	}
 
+	j.Silencing.restoreIn(r)
 	m := &member{granted: granted, origin: j.Origin, keyID: j.KeyID, Participant: Participant{
 		ID: r.newID(), User: j.User, Name: j.Name, CSRC: r.newCSRC(), Role: j.Role, Muted: j.Muted,
 		State: Active, JoinedAt: now, KeyPackage: j.KeyPackage, Attributes: j.Attributes, Agent: j.Agent,

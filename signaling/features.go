@@ -105,6 +105,8 @@ type Catalog interface {
 // Cluster is the other nodes, where clients may resume their sessions.
 type Cluster interface {
 	rpc.Peers
+	// AwaitReady blocks until this node has joined the cluster or ctx ends.
+	AwaitReady(ctx context.Context)
 	// HasDeparted reports whether a process left or lost its last link within the given time.
 	HasDeparted(p node.Process, within time.Duration) bool
 	// ClockSkew returns how far this node's clock is ahead of the cluster's time. It does not block.

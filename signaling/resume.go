@@ -29,6 +29,8 @@ const (
 	sessionTimeout = 1500 * time.Millisecond
 	// homeTimeout is the part of it for the session's own node, which has often just failed.
 	homeTimeout = 400 * time.Millisecond
+	// joinTimeout is how long a resume waits for this node to join its cluster.
+	joinTimeout = 3 * time.Second
 	// detectionTime is how long gossip may take to find a node dead.
 	detectionTime = 5 * time.Second
 
@@ -152,6 +154,8 @@ type sessionResponse struct {
 	Removal string `json:"removal,omitempty"`
 	// Current is a resume token with the session's present grants. Earlier releases omit it.
 	Current string `json:"current,omitempty"`
+	// Silenced is for a node that has started after it was announced. Earlier releases omit it.
+	Silenced live.Silenced `json:"silenced,omitzero"`
 }
 
 // resumeElsewhere checks whether another node's session may be resumed. That node decides. If it does not respond, the
@@ -162,6 +166,7 @@ func (ss *Sessions) resumeElsewhere(ctx context.Context, r *identity.Resume) (li
 	if ss.nodes.IsStandalone() || r.Node == ss.nodes.Self() {
 		return live.Origin{}, endedError(removal)
 	}
+	ss.awaitCluster(ctx)
 	ctx, cancel := context.WithTimeout(ctx, sessionTimeout)
 	defer cancel()
 	q := sessionRequest{Sessions: append([]string{r.ID}, r.Continues...), User: r.User.ID}
@@ -169,6 +174,7 @@ func (ss *Sessions) resumeElsewhere(ctx context.Context, r *identity.Resume) (li
 		ctx, cancel := context.WithTimeout(ctx, homeTimeout)
 		a, err := rpc.Call[sessionResponse](ctx, ss.nodes, r.Node, kindSession, q)
 		cancel()
+		ss.rooms.Silencings.Remember(a.Silenced)
 		if err == nil && (!a.Resumable || removal != "") {
 			return live.Origin{}, endedError(cmp.Or(a.Removal, removal))
 		}
@@ -186,6 +192,7 @@ func (ss *Sessions) resumeElsewhere(ctx context.Context, r *identity.Resume) (li
 		return origin, nil
 	}
 	for a := range rpc.Responses[sessionResponse](ctx, ss.nodes, kindSession, q) {
+		ss.rooms.Silencings.Remember(a.Silenced)
 		if a.Seated {
 			return origin, nil
 		}
@@ -203,6 +210,13 @@ func (ss *Sessions) resumeElsewhere(ctx context.Context, r *identity.Resume) (li
 		return origin, errNodeTimeout
 	}
 	return origin, errInvalidResume
+}
+
+// awaitCluster waits briefly while a node that has just started knows no other node that it could ask.
+func (ss *Sessions) awaitCluster(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, joinTimeout)
+	defer cancel()
+	ss.nodes.AwaitReady(ctx)
 }
 
 // hasJustFailed reports whether a node is silent, although gossip may not say so yet.
@@ -237,6 +251,7 @@ func (ss *Sessions) handleSession(_ context.Context, _ node.Process, q sessionRe
 	a := sessionResponse{Node: ss.nodes.Self(), Seated: ss.rooms.IsSeated(q.User, q.Sessions)}
 	if len(q.Sessions) > 0 && !q.Void {
 		a.Removal, a.Ended = ss.endOf(q.User, q.Sessions[0])
+		a.Silenced = ss.rooms.Silencings.Find(q.Sessions)
 	}
 	for _, id := range q.Sessions {
 		s := ss.registry.find(id)

@@ -12,6 +12,8 @@ func (r *liveRoom) logRole(c replication.RoleChanged) {
 	switch {
 	case c.Cause == replication.OwnerLost:
 		level, message = slog.LevelInfo, "taking over room"
+	case c.Cause == replication.ReplicasLost:
+		level, message = slog.LevelWarn, "room reopened without its state"
 	case c.To == replication.Detached:
 		level, message = slog.LevelWarn, "room detached from its owner node"
 	case c.Cause == replication.Displaced && c.From != replication.HandingOver:

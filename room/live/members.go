@@ -111,6 +111,7 @@ func (r *liveRoom) deliverJoin(o replica.Outcome, q *request) {
 		q.result <- err
 		return
 	}
+	r.rooms.Silencings.update(m)
 	r.broadcastEvents(o.Events, m)
 	r.relays.reroute(p.ID)
 	q.joining.Reply(r.joined(m, md))
@@ -148,6 +149,7 @@ func (r *liveRoom) moveAway(m *member) {
 
 // remove removes a member whose participant has left the room or this node.
 func (r *liveRoom) remove(m *member) {
+	r.rooms.Silencings.update(m)
 	r.deleteMember(m)
 	m.seat.vacate(m)
 	r.dropPeer(m.peer)

@@ -34,6 +34,7 @@ func (rs *Rooms) observe(f func(Observer)) {
 // updated applies a participant's new state to the member's media and reports it.
 func (m *member) updated(p room.Participant) {
 	m.applyPermissions(p)
+	m.room.rooms.Silencings.update(m)
 	m.room.rooms.observe(func(o Observer) { o.Updated(m.seat, p) })
 	m.changed()
 }

@@ -80,6 +80,8 @@ type Config struct {
 //
 // It is safe for concurrent use. Lock order: room, Seat, Rooms, directory. No lock is held during network I/O.
 type Rooms struct {
+	Silencings *Silencings
+
 	cfg        Config
 	ctx        context.Context
 	nodes      *cluster.Nodes
@@ -116,6 +118,7 @@ func New(ctx context.Context, cfg Config) *Rooms {
 		flushing: make(map[string]int), operations: task.NewTurns(maxOperations, operationTime),
 		byName: make(map[string]*liveRoom), permits: quota.NewPool(maxRooms), standbys: quota.NewPool(2 * maxRooms),
 	}
+	rs.Silencings = newSilencings(ctx, cfg)
 	rs.limit.Store(int64(cfg.Limit))
 	rs.tracker = occupancy.New(
 		occupancy.Config{Nodes: cfg.Nodes, VisitOwned: rs.visitOwned, Log: cfg.Log},
@@ -164,6 +167,7 @@ func (rs *Rooms) Join(ctx context.Context, seat *Seat, name string, j JoinReques
 		return false, err
 	}
 	j.Who.Restriction = rs.restrictionOf(name, j.Who)
+	j.Who.Silencing = rs.Silencings.carriedBy(seat, name)
 	if j.Who.Restriction != room.Unrestricted {
 		j.Muted = new(true)
 	}

@@ -155,11 +155,15 @@ func (l *leader) advanceTakeover() bool {
 	if mayLackEntries && !l.due(t.until) {
 		return false
 	}
+	cause := InStep
+	if l.latest == nil && l.blind {
+		cause = ReplicasLost
+	}
 	if l.latest == nil {
 		l.latest = l.cfg.Open(l.now)
 		l.install(l.latest)
 	}
-	l.become(Leading, InStep, node.Process{})
+	l.become(Leading, cause, node.Process{})
 	l.begin()
 	return true
 }

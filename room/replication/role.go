@@ -51,6 +51,7 @@ const (
 	OwnerLost        Cause = "the owner failed"
 	OwnerUnreachable Cause = "the owner is unreachable"
 	InStep           Cause = "the replicas are in step"
+	ReplicasLost     Cause = "no node that responds has a replica"
 	StreamEnded      Cause = "the stream to the owner ended"
 	Claimed          Cause = "the room was new or handed over"
 	Displaced        Cause = "another node has the claim"
