@@ -178,7 +178,7 @@ var (
 		nil,
 	)
 	overloadedDesc = prometheus.NewDesc("hubbub_sfu_overloaded_workers",
-		"Media workers near saturation. While there is one, listeners get merged packets in rooms of any size.",
+		"Media workers near saturation. While there is one, rooms with three or more listeners get merged packets.",
 		nil, nil)
 	roomsDesc  = prometheus.NewDesc("hubbub_sfu_rooms", "Rooms with a media router on this node.", nil, nil)
 	relaysDesc = prometheus.NewDesc("hubbub_sfu_relays", "Relay links to other nodes, one per room and node.", nil, nil)
