@@ -38,7 +38,7 @@ export interface RpcHandlers {
 }
 
 const REQUEST_TIMEOUT = 10_000;
-/** In bytes. The server closes the connection after a larger frame (docs/protocol/limits.md). */
+/** In bytes. The server closes the connection after a larger frame (docs/reference/limits.md). */
 const MAX_FRAME = 65_536;
 /** How long `discard` lets a handshake continue. It holds up other WebSockets to the host (RFC 6455, section 4.1). */
 const DISCARD_TIMEOUT = 2_000;
