@@ -1,4 +1,4 @@
-// Package audit records administrative and security events, as described in docs/reference/audit-log.md.
+// Package audit records administrative and security events, as described in docs/operate/audit-log.md.
 //
 // Events are queued in memory and written in the background, so an action never waits for its entry, and a database
 // outage only delays it.

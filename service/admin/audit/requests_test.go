@@ -30,7 +30,7 @@ func TestAuditRulesMatchTheProtocol(t *testing.T) {
 			params[m.Name] = append(params[m.Name], p.Name)
 		}
 	}
-	docs := logcapture.File(t, "../../../docs/reference/audit-log.md")
+	docs := logcapture.File(t, "../../../docs/operate/audit-log.md")
 	for method, rules := range auditRules() {
 		require.NotNil(t, params[method], method)
 		for _, rule := range rules {
