@@ -19,7 +19,7 @@ import (
 var roots = []string{
 	"LICENSE", "README.md", "CHANGELOG.md", "SECURITY.md", "CONTRIBUTING.md", "docs", "deploy", "examples", "api/spec",
 	"web/client/README.md", "web/client/example", "cmd/bench/README.md", "cmd/bench/measurements.md",
-	"test/sizes/README.md",
+	"test/sizes/README.md", "test/security-controls.md", "packaging/earlier-releases.md",
 }
 
 var (

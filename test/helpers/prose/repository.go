@@ -22,6 +22,8 @@ const (
 	Changelog    = "CHANGELOG.md"
 	UpgradeSteps = "docs/operate/upgrading.md"
 	UpgradeNotes = "docs/reference/upgrade-notes.md"
+	// earlierReleases describes nothing else.
+	earlierReleases = "packaging/earlier-releases.md"
 )
 
 var (
@@ -75,7 +77,7 @@ func Pages(t testing.TB) (pages []Page) {
 // Current returns what describes the present product: [Pages] without the sections on earlier releases.
 func Current(t testing.TB) []Page {
 	t.Helper()
-	pages := Pages(t)
+	pages := slices.DeleteFunc(Pages(t), func(page Page) bool { return page.File == earlierReleases })
 	for i, page := range pages {
 		if page.File == Changelog || page.File == UpgradeSteps || page.File == UpgradeNotes {
 			pages[i] = Parse(page.File, newestRelease(page.Text))
