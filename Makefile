@@ -311,8 +311,9 @@ screenshots: build ## Build: Regenerate the manual's images in docs/images (need
 	cd web/e2e && npm run chromium -- --config playwright.screenshots.config.ts
 
 .PHONY: generate
-generate: ## Everyday: Regenerate the protocol reference, OpenRPC, OpenAPI and the clients' types
+generate: ## Everyday: Regenerate the protocol reference, OpenRPC, OpenAPI, the clients' types and the limits
 	go run ./cmd/apigen
+	go run ./cmd/limitsgen
 
 .PHONY: lint-tools
 lint-tools: $(GOLANGCI) $(NPM_STAMP)
