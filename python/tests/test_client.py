@@ -58,6 +58,7 @@ async def test_refusals_have_types(server, connect):
     for error, method, params in [
         (hubbub.InvalidRequestError, "no_such_method", {}),
         (hubbub.InvalidRequestError, "chat", {"text": 7}),
+        (hubbub.InvalidRequestError, "chat", {"text": "x" * 200_000}),
         (hubbub.ConflictError, "join", {"room": "garden"}),
         (hubbub.ForbiddenError, "lock", {"locked": True}),
         (hubbub.NotFoundError, "hangup", {"call": "none"}),
@@ -73,6 +74,13 @@ async def test_refusals_have_types(server, connect):
         await hubbub.Client(server.url, token("ben"), audio=hubbub.AudioFormat()).connect()
     with pytest.raises(hubbub.HubbubError, match="async with"):
         await hubbub.Client(server.url).call("ping")
+
+
+async def test_a_token_may_come_from_a_file(server):
+    async with hubbub.Client(server.url, token("ada") + "\r\n") as ada:
+        assert ada.session["user"]["id"] == "ada"
+    with pytest.raises(ValueError, match="empty"):
+        hubbub.Client(server.url, "")
 
 
 async def test_an_unreachable_server_is_named(relay):
@@ -185,10 +193,13 @@ async def test_a_skipped_version_refreshes_the_room(connect):
 
 
 async def test_a_token_function_renews_the_session(server):
-    lifetimes = [16, 3600]  # the server warns an eighth ahead
+    lifetimes = [24, None, 3600]  # the server warns an eighth ahead
 
     async def fresh_token():
-        return token("ada", lifetime=lifetimes.pop(0))
+        lifetime = lifetimes.pop(0)
+        if lifetime is None:
+            raise OSError("the backend is down")
+        return token("ada", lifetime=lifetime)
 
     async with hubbub.Client(server.url, fresh_token) as ada, asyncio.timeout(TIMEOUT_SECONDS):
         expires = ada.session["expires"]

@@ -9,7 +9,7 @@ from ssl import SSLContext
 from typing import Any, Self
 
 from hubbub.connection import CLOSE_AND_RESUME, CLOSE_LEAVE, Connection, dial, signaling_url
-from hubbub.errors import TEMPORARY, HubbubError, RequestError, SessionEndedError
+from hubbub.errors import TEMPORARY, ConnectionLostError, HubbubError, RequestError, SessionEndedError
 from hubbub.inbox import Inbox
 from hubbub.messages import Audio, AudioFormat, Event, Json
 from hubbub.room import CHANGES, Room
@@ -60,7 +60,7 @@ class Client:
         self.session: Json = {}
         self.room: Room | None = None
         self._url = signaling_url(url)
-        self._token = token
+        self._token = token if token is None or callable(token) else _clean_token(token)
         self._name = name
         self._audio = audio
         self._max_outage = max_outage
@@ -293,6 +293,8 @@ class Client:
         if not callable(self._token):
             return
         token = await self._fresh_token()
+        if token is None:
+            raise ConnectionLostError("the token function has failed")  # repeated until the token expires
         await self._current().request("renew", {"token": token}, partial(self._note_result, "renew"))
 
     async def _refresh_room(self) -> None:
@@ -302,7 +304,7 @@ class Client:
         if not callable(self._token):
             return self._token
         try:
-            return await self._token()
+            return _clean_token(await self._token())
         except Exception:
             if not self.session:
                 raise
@@ -343,8 +345,9 @@ class Client:
             on_settled()
             return
         params: Json = {"room": room.name}
-        if is_new_session:
-            params["muted"] = room.own.get("muted", False)
+        is_muted = room.own.get("muted", False)
+        if is_muted or is_new_session:  # a resumed session may find its room reopened
+            params["muted"] = is_muted
 
         def on_joined(result: Json) -> None:
             on_settled()
@@ -366,6 +369,13 @@ class Client:
         self._inbox.add_event(Event("connected", session))
         connection.reader.add_done_callback(self._note_closed)
         self._ready.set()
+
+
+def _clean_token(token: str) -> str:
+    """Returns a token without the line break that a file or a response ends with."""
+    if not token.strip():
+        raise ValueError("the token is empty")
+    return token.strip()
 
 
 def _delay(backoff: float, failure: Exception | None) -> float:

@@ -20,6 +20,8 @@ CLOSE_LEAVE = 1000
 CLOSE_AND_RESUME = 3000
 
 _MAX_FRAME_BYTES = 64 << 20
+# The server closes the connection after a larger request (docs/reference/limits.md).
+_MAX_REQUEST_BYTES = 65_536
 # As the server does, the client gives up on a connection after 25 s of silence.
 _PING_INTERVAL_SECONDS = 10
 _PING_TIMEOUT_SECONDS = 15
@@ -97,6 +99,9 @@ class Connection:
             allow_nan=False,
             ensure_ascii=False,
         ).encode()
+        if len(text) > _MAX_REQUEST_BYTES:
+            message = f"the request has {len(text)} bytes, must be at most {_MAX_REQUEST_BYTES}"
+            raise request_error(method, {"code": 413, "message": message, "data": {"reason": "too_large"}})
         request = _Request(method, on_result, asyncio.get_running_loop().create_future())
         self._requests[request_id] = request
         try:

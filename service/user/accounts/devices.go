@@ -33,7 +33,7 @@ func (d cachedDevice) identity(device string) identity.Identity {
 }
 
 var (
-	errSignedOut = wire.Unauthorized("device is signed out")
+	errSignedOut = wire.Unauthorized("unknown token: it is mistyped, replaced or signed out")
 	// ErrDeviceUnknown means that an outage leaves it unknown whether a device is signed in.
 	ErrDeviceUnknown = wire.Unavailable("database unavailable and device not cached")
 )
