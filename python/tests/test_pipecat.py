@@ -8,6 +8,8 @@ from pipecat.frames.frames import (
     LLMFullResponseStartFrame,
     OutputAudioRawFrame,
     TTSAudioRawFrame,
+    UserStoppedSpeakingFrame,
+    VADUserStoppedSpeakingFrame,
 )
 from pipecat.pipeline.pipeline import Pipeline
 from pipecat.pipeline.worker import PipelineWorker
@@ -25,6 +27,7 @@ HANDLERS = (
     "on_participant_left",
     "on_call_started",
     "on_call_ended",
+    "on_event",
 )
 
 
@@ -64,6 +67,10 @@ class Agent:
 
     async def handler(self, name):
         return await asyncio.wait_for(self.handled[name].get(), TIMEOUT_SECONDS)
+
+    async def handler_event(self, is_wanted):
+        while not is_wanted(*await self.handler("on_event")):
+            pass
 
     async def hears(self, frequency):
         async with asyncio.timeout(TIMEOUT_SECONDS):
@@ -146,6 +153,22 @@ async def test_others_see_the_agents_state(connect, start_agent):
     await agent.worker.queue_frame(InterruptionFrame())
     await shows("listening")
 
+    await agent.worker.queue_frame(VADUserStoppedSpeakingFrame())
+    await shows("thinking")  # while the question is transcribed
+    await agent.worker.queue_frame(UserStoppedSpeakingFrame())
+    await shows("listening")  # no answer has followed
+
+
+async def test_the_agent_speaks_again_after_a_server_mute(connect, start_agent):
+    ada = await connect("bot:ada", "tea", role="host")
+    agent = start_agent(room="tea")
+    await agent.handler("on_connected")
+    await ada.call("moderate", user="bot:agent", action="server_mute")
+    await agent.handler_event(lambda item: item.params.get("participant", {}).get("serverMuted"))
+    await ada.call("moderate", user="bot:agent", action="server_unmute")
+    await agent.say(400, 60)
+    await hears(ada, 400)
+
 
 async def test_audio_is_sent_in_real_time(connect, start_agent):
     ada = await connect("bot:ada", "tea")
@@ -176,6 +199,8 @@ async def test_a_removal_ends_the_pipeline(connect, start_agent):
     await host.call("moderate", user="bot:agent", action="remove")
     await agent.ends()
     await agent.handler("on_disconnected")
+    assert [type(error) for error in agent.errors] == [hubbub.SessionEndedError]
+    assert "removed" in str(agent.errors[0])
 
 
 async def test_a_wrong_token_ends_the_pipeline_with_its_error(start_agent):

@@ -1,6 +1,7 @@
 """The transport: one session, in one room or one call."""
 
 import asyncio
+from contextlib import suppress
 from ssl import SSLContext
 from typing import Literal
 
@@ -9,7 +10,7 @@ from pipecat.frames.frames import BotConnectedFrame, CancelWorkerFrame, ClientCo
 from pipecat.processors.frame_processor import FrameDirection, FrameProcessor
 from pipecat.transports.base_transport import BaseTransport, TransportParams
 
-from hubbub import Audio, AudioFormat, Client, Event, Json, Token
+from hubbub import Audio, AudioFormat, Client, ConnectionLostError, Event, Json, RequestError, SessionEndedError, Token
 from hubbub.connection import signaling_url
 from hubbub.pipecat.calls import CallState, OneCall
 from hubbub.pipecat.processors import HubbubInput, HubbubOutput
@@ -82,6 +83,7 @@ class HubbubTransport(BaseTransport):
         self._present: dict[str, Json] = {}
         self._has_met_anybody = False
         self._reported_drop: str | None = None
+        self._is_silenced = False
         for handler in _HANDLERS:
             self._register_event_handler(handler)
 
@@ -143,9 +145,18 @@ class HubbubTransport(BaseTransport):
         await self._call_event_handler("on_connected")
         await self._enter(client)
         async for item in client:
+            departure = self._own_departure(item)
             await self._handle(item)
-            if isinstance(item, Event) and item.name == "participant_left" and client.room is None:
+            if departure and departure["reason"] == "left":
                 return
+            if departure:
+                raise SessionEndedError(f"no longer in the room: {departure.get('message', departure['reason'])}")
+
+    def _own_departure(self, item: Event | Audio) -> Json | None:
+        match item:
+            case Event("participant_left", {"id": gone}) if gone not in self._present:
+                return item.params if self.client and self.client.room is None else None
+        return None
 
     async def _serve_call(self, client: Client) -> None:
         one = OneCall(client)
@@ -182,6 +193,8 @@ class HubbubTransport(BaseTransport):
         match item:
             case Event("participant_joined", {"participant": participant}):
                 await self._meet(participant)
+            case Event("participant_updated"):
+                await self._unmute_when_allowed()
             case Event("participant_left", {"id": gone, "reason": reason}) if gone in self._present:
                 await self._call_event_handler("on_participant_left", self._present.pop(gone), reason)
             case Event("audio_dropped", {"reason": reason}) if reason != self._reported_drop:
@@ -191,12 +204,26 @@ class HubbubTransport(BaseTransport):
                 self._reported_drop = None
             case Event("connected"):
                 self.state_publisher.refresh()
+                await self._unmute_when_allowed()
             case Event("disconnected", {"reason": reason}):
                 logger.warning(f"{self}: reconnecting: {reason}")
         await self._call_event_handler("on_event", item)
 
+    async def _unmute_when_allowed(self) -> None:
+        """Unmutes after a server mute or a timeout has ended. The server leaves that to each participant."""
+        client = self.client
+        if client is None or client.room is None:
+            return
+        if client.room.own.get("serverMuted"):
+            self._is_silenced = True
+        elif self._is_silenced:
+            with suppress(ConnectionLostError, RequestError):  # the next event repeats it
+                await client.call("update", muted=False)
+                self._is_silenced = False
+
     async def _enter(self, client: Client) -> None:
         self.state_publisher.refresh()
+        await self._unmute_when_allowed()
         if client.room:
             for participant in client.room.others().values():
                 await self._meet(participant)
