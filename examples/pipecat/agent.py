@@ -4,6 +4,7 @@ Usage: agent.py [ROOM]. Without a room, it answers calls. HUBBUB is the server's
 """
 
 import asyncio
+import gc
 import io
 import os
 import sys
@@ -86,6 +87,9 @@ async def converse(room: str | None) -> None:
     runner = WorkerRunner(handle_sigint=False)
     await runner.add_workers(worker)
     await runner.run()
+    task = asyncio.current_task()
+    if task and task.cancelling():  # by Ctrl-C, which the runner swallows
+        raise asyncio.CancelledError
     for error in errors:
         if isinstance(error.exception, HubbubError):
             raise error.exception
@@ -96,6 +100,7 @@ async def main(room: str | None) -> None:
     await load_models()
     await converse(room)
     while room is None:
+        gc.collect()  # the last pipeline's models are in reference cycles, and would pile up
         await converse(None)
 
 

@@ -19,7 +19,7 @@ async function startAgent(url: string, token: string): Promise<() => Promise<voi
   const first = await Promise.race([once(agent.stdout, "data"), exited]);
   expect(String(first)).toContain("ready");
   return async () => {
-    agent.kill();
+    agent.kill("SIGINT"); // one Ctrl-C must end it, also between two calls
     await exited;
   };
 }
