@@ -1,6 +1,6 @@
 import type { Participant } from "@hubbub/client";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { attributesOf, AttributePublisher } from "../src/state/room/attributes";
+import { agentStateOf, attributesOf, AttributePublisher } from "../src/state/room/attributes";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -45,4 +45,13 @@ test("other participants' attributes are validated", () => {
   expect(attributesOf(person({ quality: "poor", deafened: "yes" }))).toEqual({ quality: "poor", deafened: true });
   expect(attributesOf(person({ quality: "<b>", deafened: "maybe" }))).toEqual({ quality: "unknown", deafened: false });
   expect(attributesOf(person({}))).toEqual({ quality: "unknown", deafened: false });
+});
+
+test.each([
+  ["speaking", { muted: false, role: "speaker" }, "speaking"],
+  ["speaking", { muted: true, role: "speaker" }, undefined],
+  ["speaking", { muted: false, role: "listener" }, undefined],
+  ["thinking", { muted: true, role: "speaker" }, "thinking"],
+])("an agent that claims %s with %o is shown as %s", (agentState, state, shown) => {
+  expect(agentStateOf({ ...state, attributes: { agentState } } as unknown as Participant)).toBe(shown);
 });

@@ -190,8 +190,9 @@
       <span class="chip hand" title={t.hand}>
         <Icon name="hand" size={density === "compact" ? 15 : 20} />{#if place > 0}<b>{place}</b>{/if}
       </span>
+    {:else if agentState}
+      <span class="agent {agentState}" data-testid="tile-agent-state">{t.agent[agentState]}</span>
     {/if}
-    {#if agentState}<span class="agent {agentState}" data-testid="tile-agent-state">{t.agent[agentState]}</span>{/if}
     {#if roster.whispering.has(person.id)}
       <span class="chip state" data-testid="tile-whispering" title={language.t.aside.seen}>
         <Icon name="whisper" size={density === "compact" ? 14 : 18} />
@@ -435,6 +436,16 @@
   .name {
     display: flex;
     min-width: 0;
+  }
+  /* An agent's mark is as wide as a small tile, so it goes below the name. */
+  .compact .name :global(.person-name:has(.agent)) {
+    flex-direction: column;
+    align-items: center;
+    gap: 0;
+    line-height: 1.1;
+  }
+  .compact .name :global(.cut) {
+    max-width: 100%;
   }
   /* A caller's name has the ☎ too, and needs the space for its digits. */
   @media (max-width: 480px) {

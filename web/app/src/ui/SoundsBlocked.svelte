@@ -57,4 +57,10 @@
     font-weight: 500;
     box-shadow: var(--shadow-high);
   }
+  /* Here it would cover the header and Join voice, so it stands above the bottom bar. */
+  @media (max-width: 720px) {
+    div {
+      inset: auto 12px calc(96px + env(safe-area-inset-bottom));
+    }
+  }
 </style>

@@ -16,9 +16,11 @@ export function attributesOf(person: Participant): PublishedAttributes {
 export type AgentState = (typeof agentStates)[number];
 const agentStates = ["listening", "thinking", "speaking"] as const;
 
-/** What a voice agent says that it is doing. */
+/** What a voice agent says that it is doing. One that nobody can hear is not speaking. */
 export function agentStateOf(person: Participant): AgentState | undefined {
-  return agentStates.find((state) => state === person.attributes["agentState"]);
+  const claimed = agentStates.find((state) => state === person.attributes["agentState"]);
+  const isAudible = !person.muted && person.role !== "listener";
+  return claimed === "speaking" && !isAudible ? undefined : claimed;
 }
 
 /** Whether the participant's microphone is in music mode. */
