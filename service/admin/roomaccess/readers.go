@@ -86,8 +86,7 @@ type accessResult struct {
 	// Invitations of v0.1.0 or earlier, from before the room was persistent, or beyond the limit on listed ones may work
 	// without being listed, until all invitations are revoked.
 	Unlisted bool `json:"unlisted,omitempty"`
-	// A node of the cluster did not respond, or runs v0.1.0, so connected users may be missing from `readers` and
-	// `participants`.
+	// A node of the cluster did not respond, so connected users may be missing from `readers` and `participants`.
 	Incomplete bool `json:"incomplete,omitempty"`
 	// Up to 200, in the order of the values of `reason`.
 	Readers []readerObject `json:"readers"`

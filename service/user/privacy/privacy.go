@@ -177,7 +177,7 @@ func (s *Service) setStatus(ctx context.Context, c caller.Caller, in statusParam
 type privacyParams struct {
 	// Refuse direct messages and text whispers from users to whom the caller has never written.
 	RefuseDirect *bool `json:"refuseDirect,omitempty"`
-	// Refuse to be added to group chats.
+	// Refuse to be added to group chats and private rooms.
 	RefuseGroups *bool `json:"refuseGroups,omitempty"`
 }
 

@@ -2129,8 +2129,8 @@ export interface RoomAccess {
    */
   readonly unlisted?: true;
   /**
-   * A node of the cluster did not respond, or runs v0.1.0, so connected users may be missing from
-   * `readers` and `participants`.
+   * A node of the cluster did not respond, so connected users may be missing from `readers` and
+   * `participants`.
    */
   readonly incomplete?: true;
   /** Up to 200, in the order of the values of `reason`. */
@@ -4848,7 +4848,7 @@ export interface Methods {
        * Refuse direct messages and text whispers from users to whom the caller has never written.
        */
       readonly refuseDirect?: boolean | null;
-      /** Refuse to be added to group chats. */
+      /** Refuse to be added to group chats and private rooms. */
       readonly refuseGroups?: boolean | null;
     };
     readonly result: object;
