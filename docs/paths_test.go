@@ -10,7 +10,8 @@ import (
 )
 
 var (
-	contributorPage = regexp.MustCompile(`^(CONTRIBUTING\.md|docs/contribute/|web/(app|e2e|lint)/|cmd/|internal/|test/)`)
+	contributorPage = regexp.MustCompile(
+		`^(CONTRIBUTING\.md|docs/contribute/|web/(app|e2e|lint)/|cmd/|internal/|test/)`)
 	// pathSpan matches a relative path, which may have wildcards, and may end in a Go name as in sfu/mix.Mixer.
 	pathSpan   = regexp.MustCompile(`^(?:\./)?([\w.*-]+(?:/[\w.*-]+?)*?)(?:/|/\.\.\.|\.[A-Z][\w.]*)?$`)
 	sourceFile = regexp.MustCompile(`\w\.(go|ts|mjs|svelte|sql|md)$`)

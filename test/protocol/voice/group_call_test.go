@@ -123,9 +123,9 @@ func TestMembersWhoCallTogetherDoNotKeepRingingEachOther(t *testing.T) {
 
 func TestRingStopsThoughItsSenderHasNotSeenTheJoin(t *testing.T) {
 	const linkDelay = 200 * time.Millisecond
-	inprocess.TestSplittablePair(t, sharingRings(), func(t *testing.T, network *simnet.Network, a, b *inprocess.Server) {
+	inprocess.TestSplittablePair(t, sharingRings(), func(t *testing.T, links *simnet.Network, a, b *inprocess.Server) {
 		a.Reader(t, "cem")
-		network.Degrade(1, 0, linkDelay)
+		links.Degrade(1, 0, linkDelay)
 		rung := 0
 		for lead := time.Duration(0); lead < 6*linkDelay; lead += linkDelay / 4 {
 			name := fmt.Sprint("ada", lead.Milliseconds())
