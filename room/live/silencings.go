@@ -87,6 +87,8 @@ func (all *Silencings) isShared() bool {
 
 // update sends all nodes a change of what silences a member, which is nothing once they have left. It does not block.
 // The room must be locked.
+//
+//nolint:contextcheck // the event outlives the request that caused it
 func (all *Silencings) update(m *member) {
 	if all.nodes.IsStandalone() {
 		return
