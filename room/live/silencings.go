@@ -88,7 +88,7 @@ func (all *Silencings) isShared() bool {
 // update sends all nodes a change of what silences a member, which is nothing once they have left. It does not block.
 // The room must be locked.
 //
-//nolint:contextcheck // the event outlives the request that caused it
+//nolint:contextcheck,nolintlint // the event outlives the request; contextcheck reads this directive itself
 func (all *Silencings) update(m *member) {
 	if all.nodes.IsStandalone() {
 		return
