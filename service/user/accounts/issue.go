@@ -25,15 +25,22 @@ func IssueDevice(label string) IssuedDevice {
 }
 
 // SignedIn caches a device that was just stored, and upgrades guest sessions with the same user ID on all nodes. It
-// may block on the database, but not on other nodes.
+// may block on the database. It waits for other nodes only for a new account, which they would take for a deleted one.
 func (s *Service) SignedIn(ctx context.Context, a accountdb.Account, device accountdb.Device) {
 	cached := cachedDevice{account: a, secret: device.Secret}
-	if standing, _ := s.standingOf(a.User); !standing.Active { // the account is new to this node
+	standing, _ := s.standingOf(a.User)
+	isNew := !standing.Active
+	if isNew {
 		_ = s.Refresh(ctx, a.User) // retried in the background
 	}
 	s.deviceCache.Add(device.ID, cached)
 	s.cfg.Sessions.Renew(cached.identity(device.ID))
-	if !s.cfg.Nodes.IsStandalone() {
-		s.cfg.Tasks.Go(func() { s.Publish(ctx, Event{User: a.User, Device: device.ID}) })
+	publish := func() { s.Publish(ctx, Event{User: a.User, Device: device.ID}) }
+	switch {
+	case s.cfg.Nodes.IsStandalone():
+	case isNew:
+		publish()
+	default:
+		s.cfg.Tasks.Go(publish)
 	}
 }
