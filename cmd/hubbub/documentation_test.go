@@ -4,8 +4,10 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -14,10 +16,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"hubbub/cmd/internal/settings"
+	"hubbub/service/admin/audit"
 	"hubbub/test/helpers/prose"
 )
 
-var update = flag.Bool("update", false, "write the tables of flags and metrics in docs/ instead of comparing them")
+var update = flag.Bool("update", false, "write the generated tables in docs/ instead of comparing them")
 
 // flagTable matches a docs section that is generated from a command's flags, between two comments:
 //
@@ -50,6 +53,20 @@ func TestDocumentationHasTheFlags(t *testing.T) {
 	for _, command := range []string{"serve", "invite", "token", "reset", "nodes", "backup"} {
 		assert.True(t, found[command], "a table with the flags of %s", command)
 	}
+}
+
+// TestDocumentationHasTheAuditActions compares the manual's table with the actions that a filter accepts.
+func TestDocumentationHasTheAuditActions(t *testing.T) {
+	table := "| group | actions |\n|---|---|\n"
+	actions := audit.Actions()
+	for _, group := range slices.Sorted(maps.Keys(actions)) {
+		table += fmt.Sprintf("| `%s` | `%s` |\n", group, strings.Join(actions[group], "`, `"))
+	}
+	const file = "docs/operate/audit-log.md"
+	page := prose.Parse(file, prose.Read(t, file).Text)
+	section := regexp.MustCompile(`(?ms)^(<!-- actions:[^\n]*-->\n).*?(<!-- end of actions -->)`)
+	require.Regexp(t, section, page.Text)
+	compareOrUpdate(t, page, section.ReplaceAllString(page.Text, "${1}"+table+"${2}"))
 }
 
 // compareOrUpdate checks that a page has the generated text, or writes it with -update.

@@ -8,8 +8,8 @@ import (
 	"hubbub/api/wire"
 )
 
-// actions lists the actions of the audit log by group.
-func actions() map[string][]string {
+// Actions lists the actions of the audit log by group.
+func Actions() map[string][]string {
 	return map[string][]string{
 		"account": {
 			"changed", "created", "deleted", "device_signed_out", "exported", "identity_removed", "login_changed",
@@ -51,7 +51,7 @@ func actions() map[string][]string {
 // CheckAction returns a protocol error that lists the choices, unless filter is empty, an action or a group.
 func CheckAction(filter string) error {
 	group, verb, hasVerb := strings.Cut(filter, ".")
-	all := actions()
+	all := Actions()
 	switch verbs := all[group]; {
 	case filter == "" || verbs != nil && (!hasVerb || slices.Contains(verbs, verb)):
 		return nil

@@ -12,8 +12,7 @@ import (
 	"hubbub/test/helpers/logcapture"
 )
 
-// TestAuditRulesMatchTheProtocol checks that each rule names a method and its params, and that its action is
-// documented.
+// TestAuditRulesMatchTheProtocol checks that each rule names a method, its params and a known action.
 func TestAuditRulesMatchTheProtocol(t *testing.T) {
 	t.Parallel()
 	var protocol struct {
@@ -30,12 +29,11 @@ func TestAuditRulesMatchTheProtocol(t *testing.T) {
 			params[m.Name] = append(params[m.Name], p.Name)
 		}
 	}
-	docs := logcapture.File(t, "../../../docs/operate/audit-log.md")
 	for method, rules := range auditRules() {
 		require.NotNil(t, params[method], method)
 		for _, rule := range rules {
 			assert.Subset(t, params[method], strings.Fields(rule.details+" "+rule.when), method)
-			assert.Contains(t, docs, "`"+rule.action+"`", "%s is not documented", rule.action)
+			assert.NoError(t, CheckAction(rule.action), method)
 		}
 	}
 }
