@@ -155,7 +155,7 @@ tier-core:
 tier-ci:
 	$(MAKE) build
 	$(PARALLEL) test-deps lint-go lint-web lint-python
-	$(PARALLEL) test-go test-web
+	$(PARALLEL) test-go test-web test-model
 	$(MAKE) test-race
 	$(MAKE) test-python test-views e2e e2e-firefox
 
@@ -245,9 +245,12 @@ test-speech: build $(SPEECH_STAMP) ## Release checks: Test captions and the Pipe
 	cd web/e2e && $(STEP) 'the Pipecat example' ../../scripts/with-speech-models npm run speech
 	$(STEP) 'captions with Whisper' scripts/with-speech-models go test -v -count=1 -timeout=60m -run=TestModel ./service/media/caption/stt
 
+# CI has already run the first search, as part of the core.
+MODEL_ci := -t 'also with'
+
 .PHONY: test-model
 test-model: build ## Tests: Search generated steps for an unnamed listener; MODEL_SEED=7 MODEL_SECONDS=600 for others
-	cd web/e2e && $(STEP) 'model test' npm run model
+	cd web/e2e && TEST_TIER=$(TIER) $(STEP) 'model test' npm run model -- $(MODEL_$(TIER))
 
 .PHONY: test-views
 test-views: build ## Tests: The web app's views in jsdom, against the server; VIEWS='-t invite' for some

@@ -5,22 +5,24 @@ import { MS, RATE, type Frame } from "../src/media/socket/playout/audio.js";
 import { JitterBuffer } from "../src/media/socket/playout/jitter-buffer.js";
 import { BLOCK, Mixer } from "../src/media/socket/playout/mixer.js";
 import { Resampler } from "../src/media/socket/playout/resampler.js";
-import "./properties.js";
+import { cases } from "./properties.js";
 
 const FRAME = 20 * MS;
 const PITCH = 160;
+/** Vitest reads an import through a getter, which is too slow for each sample. */
+const SAMPLE_RATE = RATE;
 
-const voice = (sample: number) => 0.3 * Math.sin((2 * Math.PI * PITCH * sample) / RATE);
+const voice = (sample: number) => 0.3 * Math.sin((2 * Math.PI * PITCH * sample) / SAMPLE_RATE);
 const block = () => ({ left: new Float32Array(BLOCK), right: new Float32Array(BLOCK) });
 
 /** The left channel is a voice. The right one tells when each sample was spoken, in seconds. */
 function frameAt(start: number, firstTimestamp = 0, source = 1): Frame {
-  return {
-    left: Float32Array.from({ length: FRAME }, (_, i) => voice(start + i)),
-    right: Float32Array.from({ length: FRAME }, (_, i) => (start + i) / RATE),
-    timestamp: (firstTimestamp + start) >>> 0,
-    source,
-  };
+  const [left, right] = [new Float32Array(FRAME), new Float32Array(FRAME)];
+  for (let i = 0; i < FRAME; i++) {
+    left[i] = voice(start + i);
+    right[i] = (start + i) / SAMPLE_RATE;
+  }
+  return { left, right, timestamp: (firstTimestamp + start) >>> 0, source };
 }
 
 interface Network {
@@ -124,7 +126,7 @@ describe("the jitter buffer", () => {
       const heard = simulate(5, { arrival: inOrder(() => 0), firstTimestamp: (at) => (at < 1_000 ? before : after) });
       expect(heard.delayAt(4_500)).toBeLessThan(40 + 45);
     });
-    fc.assert(property, { numRuns: 15, examples: [[2 ** 32 - RATE, 2 ** 32 - RATE]] });
+    fc.assert(property, { numRuns: cases(15), examples: [[2 ** 32 - RATE, 2 ** 32 - RATE]] });
   });
 });
 

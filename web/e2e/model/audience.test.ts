@@ -8,6 +8,7 @@ import type { ActionName } from "./steps.ts";
 
 const seed = Number(process.env["MODEL_SEED"] ?? 1);
 const seconds = Number(process.env["MODEL_SECONDS"] ?? 0);
+const isCoreTier = process.env["TEST_TIER"] === "core" && seconds === 0;
 
 let server: Server;
 let pages: Script;
@@ -42,7 +43,7 @@ test("only the people on screen get a user's audio, video and text", async () =>
 const DISTURBANCES: ActionName[] = ["join", "slowTokensAndDevices", "move", "reload"];
 
 // Among all actions, these meet too rarely.
-test.each<[keyof SearchResult["counts"], ActionName[], ActionName[]]>([
+test.skipIf(isCoreTier).each<[keyof SearchResult["counts"], ActionName[], ActionName[]]>([
   [
     "whispers",
     ["whisper", "endWhisper"],
