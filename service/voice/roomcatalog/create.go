@@ -92,6 +92,7 @@ func (r *Editor) createRoom(ctx context.Context, c caller.Caller, in makeRoomPar
 		if err != nil {
 			return nil, err
 		}
+		from.at = nowMillis()
 		if in.KeepParticipants {
 			from.kept = r.rolesToKeep(from)
 		}

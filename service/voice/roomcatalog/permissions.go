@@ -71,7 +71,7 @@ func (r *Catalog) Standing(name string, v Viewer) access.Standing {
 	standing.Excluded = e.excludes(v.Identity) || e.isOrphan(v.Identity)
 	standing.ExcludesModerators = r.ExcludesModerators(name)
 	own, hasOwn := e.people[v.User.ID]
-	standing.KeptLinks, standing.Demoted = !e.LinksSince.IsZero(), hasOwn && own.Role != roleHost
+	standing.KeptLinks, standing.Demoted = !e.LinksSince.IsZero(), hasOwn && e.isDemotion(own)
 	standing.Capped = r.isSuspended(e, v.User.ID)
 	if e.bans(v.Identity, v.Network) {
 		standing.BannedBy = e.people[v.User.ID].Rank

@@ -26,6 +26,7 @@ const confirmTimeout = time.Second
 type promotion struct {
 	module.Promotion
 
+	at       time.Time // becomes the persistent room's creation time
 	openedAt time.Time // zero if the room is empty
 	rules    room.Rules
 	carries  []module.Carry
@@ -84,7 +85,7 @@ func (p promotion) roomWith(s roomdb.Settings) roomdb.Room {
 	made := roomdb.Room{
 		Settings:   s,
 		Name:       p.Room,
-		CreatedAt:  nowMillis(),
+		CreatedAt:  p.at,
 		Locked:     p.rules.Locked,
 		LockedAt:   p.rules.LockedAt,
 		Inviting:   p.rules.Inviting,
@@ -140,7 +141,10 @@ func (r *Editor) rolesToKeep(p promotion) (kept []importedDecision) {
 			continue
 		}
 		last := r.cfg.Moderation.DecisionAbout(p.Room, one.User)
-		override := roomdb.RoleOverride{Role: string(one.Role), At: later(nowMillis(), last.Time), Rank: last.Rank}
+		override := roomdb.RoleOverride{Role: string(one.Role), At: later(p.at, last.Time), Rank: last.Rank}
+		if last.Deposed { // see isDemotion
+			override.At = override.At.Add(time.Millisecond)
+		}
 		override.VisitOnly = followsInvitation
 		if isHost && !staysHost {
 			override.Role = roleSpeaker
@@ -149,6 +153,13 @@ func (r *Editor) rolesToKeep(p promotion) (kept []importedDecision) {
 		kept = append(kept, importedDecision{RoleOverride: override, Person: who, wasHost: isHost})
 	}
 	return kept[:min(len(kept), maxImported)]
+}
+
+// isDemotion reports whether a stored role ends the links that its user has created as a host of the ephemeral room. A
+// speaker's role from the moment of the promotion does not, since it only lets them stay.
+func (e *entry) isDemotion(d roomdb.Decision) bool {
+	wasKept := d.Role == roleSpeaker && d.At.Equal(e.CreatedAt)
+	return d.Role != roleHost && !wasKept
 }
 
 // demoteKeptHosts applies the stored role of each host who was kept as a speaker.

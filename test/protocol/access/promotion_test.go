@@ -109,6 +109,41 @@ func TestPromotedRoomKeepsItsLinksWhileTheirCreatorIsNotDemoted(t *testing.T) {
 	}
 }
 
+func TestKeepingALinksCreatorAsASpeakerDoesNotChangeWhetherItWorks(t *testing.T) {
+	for name, c := range map[string]struct {
+		loseHostRole func(r cohosted)
+		want         []string
+	}{
+		"by leaving and returning": {
+			loseHostRole: func(r cohosted) {
+				r.ann.must("leave", object{})
+				r.ann.must("join", object{"room": tea})
+			},
+			want: []string{"key", "link", "invitation", "pin"},
+		},
+		"by a demotion": {
+			loseHostRole: func(r cohosted) {
+				r.boss.must("moderate", object{"user": r.ann.id, "action": "role", "role": speaker})
+			},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withCohostedRoom(t, func(t *testing.T, r cohosted) {
+				c.loseHostRole(r)
+				time.Sleep(spread)
+				r.boss.must("make_room", object{
+					"name": tea, "enter": "invited", "keepParticipants": true, "keepLinks": true,
+				})
+				assert.ElementsMatch(t, c.want, r.working())
+				require.Equal(t, "speaker", r.ann.must("join", object{"room": tea}).field("participant", "role"))
+
+				r.boss.must("set_room_role", object{"room": tea, "user": r.ann.id})
+				assert.Empty(t, r.working(), "after their removal")
+			})
+		})
+	}
+}
+
 func TestPromotedRoomKeepsItsChatOnRequest(t *testing.T) {
 	for name, c := range map[string]struct {
 		params object
