@@ -440,10 +440,12 @@ export class Client extends Emitter<ClientEvents> {
   #makeAccounts(origin: string, cookies: Cookies, request: RequestFn): Accounts {
     const hasCookie = cookies !== "none";
     const token = async () => (hasCookie ? undefined : this.#session.accessToken());
+    // An invited guest has a token too: the invitation.
+    const isGuest = () => !this.home?.account && (this.#session.token === undefined || this.guest !== undefined);
     return new Accounts({
       http: new Http(origin, token, cookies, this.#session.guard),
       request,
-      guest: () => (this.#session.token === undefined && !this.home?.account ? this.#session.resume : undefined),
+      guest: () => (isGuest() ? this.#session.resume : undefined),
       signedIn: (token) => this.#session.continueAs(hasCookie ? undefined : token),
       leave: () => this.#shutdown(),
       adopting: (name) => void (this.#session.accountName = name),

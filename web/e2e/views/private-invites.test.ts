@@ -1,5 +1,6 @@
+import type { RoomReader } from "@hubbub/client";
 import { describe, expect, test } from "./dom/fixtures.ts";
-import { ask, House, PASSWORD } from "./dom/house.ts";
+import { ask, House, idOf, PASSWORD } from "./dom/house.ts";
 import type { Person } from "./dom/person.ts";
 
 /** Creates a private room with one message, and returns the path of its invite link. */
@@ -37,6 +38,36 @@ describe("on a server without guests", () => {
     await ada.get("make-room").click();
     await expect(ada.page).toHaveURL(`${server.url}/r/kitchen`);
     expect(await ask(ada.page, [["rooms", {}]])).toMatchObject([{ rooms: [{ lasting: { enter: "members" } }] }]);
+  });
+
+  test("a guest who signs up from a link in the chat stays in voice, and keeps the room", async ({
+    person,
+    server,
+  }) => {
+    const [ada, gil] = [person("Ada"), person("Gil")];
+    await new House(server).settle(ada);
+    const link = await createVault(ada);
+    const [{ secret }, { conversation }] = (await ask(ada.page, [
+      ["make_link", { kind: "invite" }],
+      ["open_conversation", { room: "vault" }],
+    ])) as [{ secret: string }, { conversation: { id: string } }];
+    await ask(ada.page, [["post", { conversation: conversation.id, text: `${server.url}/join#${secret}` }]]);
+    await gil.page.goto(link);
+    await gil.join();
+    await gil.openChat();
+
+    await gil.get("chat-message").getByRole("link").click();
+    await gil.get("new-password").fill(PASSWORD);
+    await gil.get("make-account").click();
+
+    await expect(gil.get("join-page")).toHaveCount(0);
+    await expect(gil.get("home")).toBeVisible();
+    await gil.expectConnected();
+    await expect(gil.page).toHaveURL(`${server.url}/r/vault`);
+    const id = await idOf(gil);
+    expect(id).toMatch(/^guest-/);
+    const [{ readers }] = (await ask(ada.page, [["room_access", { room: "vault" }]])) as [{ readers: RoomReader[] }];
+    expect(readers.filter(({ user }) => user.name === "Gil")).toMatchObject([{ user: { id }, reason: "role" }]);
   });
 
   test("Invite in an unused room says how to become its host", async ({ person, server }) => {

@@ -27,7 +27,26 @@
   const connection = useConnection();
   const signUpOffer = new SignUpOffer(page, connection, home, navigation);
   $effect(() => void (globalDialogs.offer = signUpOffer.shown && !secret ? () => signUpOffer.dismiss() : null));
-  const follow = () => (secret = secretIn(location));
+  /** Whether `secret` is from a link in a room, and not from the page's URL. */
+  let isInRoom = $state(false);
+
+  function follow() {
+    secret = secretIn(location);
+    isInRoom = false;
+  }
+
+  /** Only this tab is connected as the guest. An account from a new tab would lack their rooms and messages. */
+  function openAccountLinkHere(event: MouseEvent) {
+    const link = event.target instanceof Element ? event.target.closest("a") : null;
+    const linked = link?.origin === location.origin ? secretIn(link) : "";
+    const wantsNewTab = event.ctrlKey || event.metaKey || event.shiftKey || event.altKey;
+    const isGuestInRoom = !home.account && page.claims?.name === undefined && navigation.place.kind === "room";
+    const isEmbedded = window.parent !== window;
+    if (linked === "" || wantsNewTab || !isGuestInRoom || isEmbedded) return;
+    event.preventDefault();
+    secret = linked;
+    isInRoom = true;
+  }
 
   // Another device or a moderator can sign the user out mid-room, which needs a different message than an expired
   // invitation.
@@ -55,10 +74,10 @@
   }
 </script>
 
-<svelte:window onhashchange={follow} onpopstate={follow} />
+<svelte:window onhashchange={follow} onpopstate={follow} onclick={openAccountLinkHere} />
 
 {#if secret && dialog?.kind !== "sign-in"}
-  {#key secret}<JoinPage {secret} onclose={() => (secret = "")} />{/key}
+  {#key secret}<JoinPage {secret} {isInRoom} onclose={() => (secret = "")} />{/key}
 {:else if dialog?.kind === "sign-in"}<SignIn signUp={dialog.signUp === true} onclose={closeGlobalDialog} />
 {:else if dialog?.kind === "person"}{#key dialog}<PersonCard person={dialog.person} anchor={dialog.anchor} />{/key}
 {:else if dialog?.kind === "invite"}{#key dialog}<InviteCard room={dialog.room} anchor={dialog.anchor} />{/key}

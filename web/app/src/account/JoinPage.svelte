@@ -14,8 +14,8 @@
   import NewAccount from "./NewAccount.svelte";
   import NewPassword from "./NewPassword.svelte";
 
-  /** The landing page of owner setup, invitation and password reset links. */
-  let { secret, onclose }: { secret: string; onclose: () => void } = $props();
+  /** The landing page of owner setup, invitation and password reset links. With `isInRoom`, the user stays there. */
+  let { secret, isInRoom, onclose }: { secret: string; isInRoom: boolean; onclose: () => void } = $props();
   const page = usePage();
   const home = useHome();
   const rooms = useRooms();
@@ -72,6 +72,7 @@
 
   /** Removes the secret from the URL and continues to the link's destination. */
   function proceed() {
+    if (isInRoom) return onclose();
     history.replaceState(null, "", pathOfRoom(home.open ? (invited?.rooms[0] ?? "") : ""));
     if (home.open) home.syncFromUrl();
     else if (invited?.rooms[0]) rooms.name = invited.rooms[0];
