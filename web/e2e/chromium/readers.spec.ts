@@ -33,7 +33,7 @@ test("a room is made permanent with its chat, and limiting it removes the guest 
   await ada.get("save-room").click();
   await expect(ada.page.getByRole("checkbox", { name: /^Gus/ })).not.toBeChecked();
   await ada.get("confirm").click();
-  await expect(gus.page.getByRole("heading", { name: "You were kicked" })).toBeVisible();
+  await expect(gus.page.getByRole("heading", { name: "You were removed" })).toBeVisible();
   await ada.get("page-close").click();
   await expect(ada.get("readers-message").last()).toContainText("All server members can read it");
 });

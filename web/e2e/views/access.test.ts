@@ -262,4 +262,6 @@ test("deleting a private room leaves no call that others could see", async ({ pe
   await ben.get("remove-room").click();
   await ben.get("remove-room-for-ever").click();
   await expect.poll(() => ask(ada.page, [["rooms", {}]])).toEqual([{ rooms: [] }]);
+  for (const { page } of [ada, cleo])
+    await expect(page.getByTestId("room-deleted")).toHaveText("surprise was deleted.");
 });

@@ -49,6 +49,7 @@
   const mayManage = $derived(home.mayManage(name));
   /** A phone has no space for the title beside all the buttons, so the room's menu stands in for them. */
   const folded = $derived(phone.current && room !== undefined && !isShut && missing !== "closed");
+  const isDeleted = $derived(home.lostRoom === name && missing === "ephemeral" && !room && !encrypted);
   /** Why the user was disconnected from this room, unless they left or the join bar says it. */
   const ended = $derived(
     navigation.place.kind === "ended" &&
@@ -150,7 +151,9 @@
     {/snippet}
   </TopBar>
   <div>
-    {#if ended || rooms.error}
+    {#if isDeleted && !rooms.error}
+      <p class="ended" role="alert" data-testid="room-deleted">{language.t.house.room.removed(titles.of(name))}</p>
+    {:else if ended || rooms.error}
       <p class="ended" role="alert" data-testid="voice-ended" data-reason={ended}>
         {#if ended && navigation.place.kind === "ended"}<strong>{language.t.ended[ended].title}</strong>
           {describeEnd(page, navigation.place)}{:else}{rooms.error}{/if}

@@ -3,10 +3,10 @@ export const ended = {
   testConnection: "Connection test",
   left: { title: "See you soon!", text: (room: string) => `You’ve left ${room}.` },
   removed: {
-    title: "You were kicked",
+    title: "You were removed",
     text: (room: string) => `A host removed you from ${room}. You can rejoin if you still have access.`,
   },
-  room_closed: { title: "This room was closed", text: (room: string) => `A host closed ${room}. You can rejoin.` },
+  room_closed: { title: "This room was closed", text: (room: string) => `A host closed ${room}.` },
   revoked: {
     title: "Your invite was revoked",
     text: (room: string) => `Ask for a new invite to ${room}, or sign in if you have an account.`,

@@ -4,7 +4,7 @@ export const ended: typeof en.ended = {
   testConnection: "网络检测",
   left: { title: "下次见！", text: (room) => `您已离开“${room}”。` },
   removed: { title: "您已被移出房间", text: (room) => `主持人已将您移出“${room}”。如果仍有访问权限，您可以重新加入。` },
-  room_closed: { title: "房间已关闭", text: (room) => `主持人已关闭“${room}”，您可以重新加入。` },
+  room_closed: { title: "房间已关闭", text: (room) => `主持人已关闭“${room}”。` },
   revoked: { title: "您的邀请已被撤销", text: (room) => `请索取“${room}”的新邀请；如有账户，也可以登录。` },
   banned: { title: "您已被此房间封禁", text: (room) => `“${room}”的主持人封禁了您或与您同一网络的访客。` },
   replaced: { title: "您已在别处加入", text: (room) => `“${room}”已在另一个标签页或设备上打开。` },

@@ -44,6 +44,8 @@ export class Home {
   );
   /** All rooms that the server has sent, for looking one up by its name. Lists use `listedRooms`. */
   rooms = $state.raw<ReadonlyMap<string, RoomSummary>>(new Map());
+  /** The last viewed room to have been persistent and left the list. It was deleted, or the user has lost access. */
+  lostRoom = $state<string>();
   /** The rooms that may be shown to a user who has not named them. */
   readonly listedRooms: ReadonlyMap<string, RoomSummary> = $derived.by(() => {
     const { room } = this.#navigation;
@@ -399,6 +401,8 @@ export class Home {
     const idsOf = (list: typeof rooms) =>
       new Set([...list.values()].flatMap(({ lasting }) => lasting?.conversation ?? []));
     const [before, now] = [idsOf(this.rooms), idsOf(rooms)];
+    const viewed = this.viewedRoom;
+    if (viewed && this.rooms.get(viewed)?.lasting && !rooms.get(viewed)?.lasting) this.lostRoom = viewed;
     this.rooms = rooms;
     // The account has redeemed the tab's invitation, which the tab's next user must not inherit.
     const invitedTo = this.#page.claims?.room;
