@@ -52,6 +52,8 @@ type ReadersChange struct {
 	Group string // the name of a user group
 	Enter string // as in the protocol
 	Keep  int    // the retention of a promoted room, as in the protocol
+	// KeptChat means that a promoted room has stored its earlier messages.
+	KeptChat bool
 }
 
 // ReadersChangeKind is stored, and part of the protocol.

@@ -1334,6 +1334,8 @@ type ReadersChange struct {
 	Enter string `json:"enter"`
 	// The room's setting, for `promoted`. Absent for 0.
 	Keep int `json:"keep"`
+	// For `promoted`: the messages from before are stored too. Otherwise they were discarded.
+	KeptChat bool `json:"keptChat"`
 }
 
 // ReconnectEvent is the params of the notification reconnect.

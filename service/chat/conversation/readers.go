@@ -24,6 +24,8 @@ type readersObject struct {
 	Enter string `json:"enter,omitempty" enum:"link,members,invited"`
 	// The room's setting, for `promoted`. Absent for 0.
 	Keep int `json:"keep,omitempty"`
+	// For `promoted`: the messages from before are stored too. Otherwise they were discarded.
+	KeptChat bool `json:"keptChat,omitempty"`
 }
 
 // readersOnWire returns nil for nil.
@@ -31,7 +33,7 @@ func readersOnWire(r *postdb.Readers) *readersObject {
 	if r == nil {
 		return nil
 	}
-	o := &readersObject{Change: r.Change, Group: r.Group, Enter: r.Enter, Keep: r.Keep}
+	o := &readersObject{Change: r.Change, Group: r.Group, Enter: r.Enter, Keep: r.Keep, KeptChat: r.KeptChat}
 	if r.User != "" {
 		o.User = &identity.User{ID: r.User, Name: r.Name}
 	}
@@ -48,6 +50,7 @@ func (s *core) roomReadersChanged(ctx context.Context, change module.ReadersChan
 func (s *core) postReadersChange(ctx context.Context, id postdb.ID, sc scope, change module.ReadersChange) {
 	readers := postdb.Readers{
 		Change: string(change.Kind), User: change.User, Group: change.Group, Enter: change.Enter, Keep: change.Keep,
+		KeptChat: change.KeptChat,
 	}
 	var err error
 	if change.User != "" {
@@ -91,7 +94,12 @@ func describeReaders(r postdb.Readers) string {
 	case module.ModeratorsAdmitted:
 		return "Server moderators can now read this room."
 	case module.RoomPromoted:
-		return "Made this room permanent. " + describeKeep(r.Keep) + " " + describeEnter(r.Enter)
+		earlier := "without"
+		if r.KeptChat {
+			earlier = "with"
+		}
+		return "Made this room permanent, " + earlier + " its earlier messages. " + describeKeep(r.Keep) + " " +
+			describeEnter(r.Enter)
 	case module.EnterChanged:
 	}
 	return describeEnter(r.Enter)

@@ -142,11 +142,9 @@ func (r *Editor) create(ctx context.Context, settings roomdb.Settings, from prom
 		return makeRoomResult{}, err
 	}
 	if from.isOccupied() {
-		r.announce(
-			ctx,
-			e,
-			module.ReadersChange{By: c.Identity, Kind: module.RoomPromoted, Enter: e.Enter, Keep: e.Keep},
-		)
+		r.announce(ctx, e, module.ReadersChange{
+			By: c.Identity, Kind: module.RoomPromoted, Enter: e.Enter, Keep: e.Keep, KeptChat: from.KeepChat,
+		})
 	}
 	return makeRoomResult{Room: roomOnWire(e, e.role(c.User.ID)), Incomplete: missing != nil}, nil
 }

@@ -161,7 +161,7 @@ func TestPromotedRoomKeepsItsChatOnRequest(t *testing.T) {
 				r.ann.must("chat", object{"text": "again"})
 				time.Sleep(spread)
 				assert.Equal(t, c.want, postsIn(r.boss, tea))
-				assert.Equal(t, len(c.want) > 1, hasReceived(&member{user: r.ann}, "Made this room permanent"))
+				assert.Equal(t, len(c.want) > 1, hasReceived(&member{user: r.ann}, "permanent, with its earlier messages"))
 			})
 		})
 	}

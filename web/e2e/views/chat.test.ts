@@ -47,7 +47,9 @@ test("the host of an ephemeral room makes it persistent in its settings", async 
   await ada.get("page-close").click();
 
   for (const one of [ben, gus]) {
-    await expect(one.get("readers-message")).toContainText(/Ada made this room permanent.*kept forever/);
+    await expect(one.get("readers-message")).toContainText(
+      /Ada made this room permanent, with its earlier messages.*kept forever/,
+    );
     await expect(message(one, "Before it was permanent")).toHaveCount(1);
   }
 

@@ -136,6 +136,8 @@ type Readers struct {
 	Group  string `json:"group,omitempty"`
 	Enter  string `json:"enter,omitempty"`
 	Keep   int    `json:"keep,omitempty"`
+
+	KeptChat bool `json:"keptChat,omitempty"`
 }
 
 // subjectOf returns the ID of the user whom a system message names, or "". Erasing that user deletes the message.

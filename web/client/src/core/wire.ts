@@ -1966,6 +1966,8 @@ export interface ReadersChange {
   readonly enter?: "link" | "members" | "invited";
   /** The room's setting, for `promoted`. Absent for 0. */
   readonly keep?: number;
+  /** For `promoted`: the messages from before are stored too. Otherwise they were discarded. */
+  readonly keptChat?: true;
 }
 
 export interface ReconnectNotice {

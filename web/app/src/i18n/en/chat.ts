@@ -1,7 +1,7 @@
 /** What people write. */
 export const chat = {
   title: "Chat",
-  nowPermanent: "This room is now permanent. New messages are kept.",
+  nowPermanent: "This room is now permanent. All messages in its chat are kept.",
   close: "Close chat",
   placeholder: "Message everyone",
   whisperPlaceholder: (name: string) => `Only ${name} will see this`,

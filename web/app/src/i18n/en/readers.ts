@@ -23,5 +23,6 @@ export const readers: Record<ReadersChange["change"], (by: string, name: string,
   enter: (by, _, { enter = "link" }) => `${by} changed who can join this room. ${admits[enter]}`,
   moderators_excluded: (by) => `${by} closed this room to server moderators.`,
   moderators_admitted: (by) => `${by} opened this room to server moderators.`,
-  promoted: (by, _, { enter = "link", keep = 0 }) => `${by} made this room permanent. ${admits[enter]} ${keeps(keep)}`,
+  promoted: (by, _, { enter = "link", keep = 0, keptChat }) =>
+    `${by} made this room permanent, ${keptChat ? "with" : "without"} its earlier messages. ${admits[enter]} ${keeps(keep)}`,
 };

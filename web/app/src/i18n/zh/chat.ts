@@ -2,7 +2,7 @@ import type * as en from "../en/chat";
 
 export const chat: typeof en.chat = {
   title: "聊天",
-  nowPermanent: "此房间已设为永久房间，新消息将被保留。",
+  nowPermanent: "此房间已设为永久房间，聊天中的所有消息都会保留。",
   close: "关闭聊天",
   placeholder: "发消息给所有人",
   whisperPlaceholder: (name) => `只有 ${name} 能看到`,

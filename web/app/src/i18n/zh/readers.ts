@@ -21,5 +21,6 @@ export const readers: typeof en = {
   enter: (by, _, { enter = "link" }) => `${by} 更改了此房间的加入范围。${admits[enter]}`,
   moderators_excluded: (by) => `${by} 已将此房间设为不对管理员开放。`,
   moderators_admitted: (by) => `${by} 已将此房间向管理员开放。`,
-  promoted: (by, _, { enter = "link", keep = 0 }) => `${by} 已将此房间设为永久房间。${admits[enter]}${keeps(keep)}`,
+  promoted: (by, _, { enter = "link", keep = 0, keptChat }) =>
+    `${by} 已将此房间设为永久房间，此前的消息${keptChat ? "已" : "未"}保留。${admits[enter]}${keeps(keep)}`,
 };
