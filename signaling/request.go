@@ -105,19 +105,22 @@ func (c *request) complete(f func() (any, error)) {
 
 // WithDatabase implements [caller.Responder].
 // Continuations run one at a time per connection, once the client has read enough of the earlier, possibly large,
-// responses. They also wait in the fair queue for the client's network and user.
+// responses. They also wait in the fair queue for the client's network and user. One that has its turn runs to its end
+// even if the client disconnects, so that no change is half applied.
 func (c *request) WithDatabase(
 	ctx context.Context, begin func(context.Context) (caller.Continuation, error),
 ) (any, error) {
-	ctx, cancel := context.WithTimeout(ctx, dbTimeout)
 	quotaKey := c.session.QuotaKey()
 	return c.InBackground(ctx, func(ctx context.Context) (caller.Continuation, error) {
-		rest, err := begin(ctx)
+		running, stopRunning := c.server.detach(ctx, dbTimeout)
+		rest, err := begin(running)
 		if err != nil || rest == nil {
-			cancel()
+			stopRunning()
 			return nil, err
 		}
+		ctx, cancel := context.WithTimeout(ctx, dbTimeout)
 		return func() (any, error) {
+			defer stopRunning()
 			defer cancel()
 			came := time.Now()
 			select {
@@ -146,6 +149,17 @@ func (c *request) WithDatabase(
 			}}, nil
 		}, nil
 	})
+}
+
+// detach returns a context with a request's values that ends with the server or after a timeout, but not with the
+// request's connection.
+func (s *Server) detach(ctx context.Context, timeout time.Duration) (context.Context, context.CancelFunc) {
+	detached, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
+	stop := context.AfterFunc(s.ctx, cancel)
+	return detached, func() {
+		stop()
+		cancel()
+	}
 }
 
 // takeTurn runs a continuation once the database's fair queue admits it.
