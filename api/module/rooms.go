@@ -30,8 +30,9 @@ type Promotion struct {
 	KeepLinks, KeepChat bool
 }
 
-// Carry takes what a module has of an ephemeral room into the persistent one. Both steps are optional. After an error
-// the room is persistent all the same, and its creator learns that something is missing.
+// Carry takes what a module has of an ephemeral room into the persistent one. Both steps are optional, and are
+// repeated while the database is unavailable. After another error the room is persistent all the same, and its creator
+// learns that something is missing.
 type Carry struct {
 	// Store is called when the room is in the database, while the nodes still treat it as ephemeral.
 	Store func(ctx context.Context, into StoredRoom) error

@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	"hubbub/api/caller"
 	"hubbub/api/objects"
 	"hubbub/api/wire"
+	"hubbub/internal/storage/person"
 	"hubbub/room"
 	"hubbub/service/chat/conversation/postdb"
 )
@@ -86,32 +88,50 @@ func (s *RoomChat) History(ctx context.Context, room string, before, after *int,
 }
 
 // Import stores the messages of a room that was ephemeral, without those of erased users. It notifies nobody, because
-// they were delivered then.
+// they were delivered then. After an error it can be repeated, and keeps their order.
 func (s *RoomChat) Import(ctx context.Context, conversation int64, messages []room.Message) (err error) {
+	authors, err := s.authorsOf(ctx, messages)
+	if err != nil {
+		return err
+	}
 	var appending []*postdb.PendingAppend
+	var last *postdb.PendingAppend
 	for _, m := range messages {
 		if s.Queues.ErasedSince(m.User, m.Time) {
 			continue
 		}
-		from, known, err := s.lookUp(ctx, m.User)
-		if err != nil {
-			return err
-		}
-		if !known {
-			from.Name = m.Name
-		}
-		appending = append(appending, s.store.Append(postdb.Draft{
+		last = s.store.AppendAfter(last, postdb.Draft{
 			Conversation: postdb.ID(conversation),
-			From:         from,
+			From:         authors[m.User],
 			Text:         m.Text,
 			Time:         m.Time,
 			Imported:     true,
 			Nonce:        "\x01imported " + m.ID,
-		}))
+		})
+		appending = append(appending, last)
 	}
 	for _, one := range appending {
 		_, _, failure := one.Wait(ctx)
 		err = cmp.Or(err, failure)
 	}
 	return err
+}
+
+// authorsOf returns the authors of an ephemeral room's messages, by ID.
+func (s *RoomChat) authorsOf(ctx context.Context, messages []room.Message) (map[string]person.Person, error) {
+	authors := make(map[string]person.Person)
+	for _, m := range slices.Backward(messages) { // for the latest name
+		if _, isFound := authors[m.User]; isFound {
+			continue
+		}
+		author, known, err := s.lookUp(ctx, m.User)
+		if err != nil {
+			return nil, err
+		}
+		if !known {
+			author.Name = m.Name
+		}
+		authors[m.User] = author
+	}
+	return authors, nil
 }

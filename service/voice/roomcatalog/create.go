@@ -118,35 +118,24 @@ func (r *Editor) create(ctx context.Context, settings roomdb.Settings, from prom
 	if errors.Is(err, roomdb.ErrExists) {
 		return makeRoomResult{}, errExists
 	}
+	if errors.Is(err, storage.ErrUnavailable) && from.isOccupied() {
+		r.cfg.Tasks.Go(func() { r.completeIfStored(from) })
+	}
 	if err != nil {
 		return makeRoomResult{}, err
 	}
-	r.log.Info("persistent room created", "room", made.Name, "by", c.User.ID)
-	missing := errors.Join(
-		from.store(ctx, stored),
-		r.importServerMutes(ctx, made.Name, stored.Key, c.Writer(), from.rules.Mutes),
-	)
-	if err := r.mirror.Publish(ctx); err != nil {
-		return makeRoomResult{}, err
+	completed := make(chan bool, 1)
+	r.cfg.Tasks.Go(func() { completed <- r.complete(from, stored) })
+	select {
+	case isWhole := <-completed:
+		e, err := r.require(made.Name)
+		if err != nil {
+			return makeRoomResult{}, err
+		}
+		return makeRoomResult{Room: roomOnWire(e, e.role(c.User.ID)), Incomplete: !isWhole}, nil
+	case <-ctx.Done():
+		return makeRoomResult{}, wire.Unavailable("database unavailable: the room is created once it is back")
 	}
-	r.demoteKeptHosts(ctx, from, stored.Key)
-	if from.KeepChat && !r.isKnownEverywhere(ctx, stored.Key) {
-		missing = errors.Join(missing, errUnreachableNode)
-	}
-	missing = errors.Join(missing, from.finish(ctx, stored))
-	if missing != nil {
-		r.log.Warn("failed to store all that an ephemeral room had", "room", made.Name, "err", missing)
-	}
-	e, err := r.require(made.Name)
-	if err != nil {
-		return makeRoomResult{}, err
-	}
-	if from.isOccupied() {
-		r.announce(ctx, e, module.ReadersChange{
-			By: c.Identity, Kind: module.RoomPromoted, Enter: e.Enter, Keep: e.Keep, KeptChat: from.KeepChat,
-		})
-	}
-	return makeRoomResult{Room: roomOnWire(e, e.role(c.User.ID)), Incomplete: missing != nil}, nil
 }
 
 // store writes a new room with the decisions that it takes over.

@@ -30,6 +30,8 @@ type Editor struct {
 	*Decisions
 
 	mirror *mirror.Mirror
+	// unconfirmed holds a token for each promotion whose transaction may or may not have been committed.
+	unconfirmed chan struct{}
 }
 
 // hasQuota reports whether one more item fits. A network and a user may each hold as much as remains free (see package

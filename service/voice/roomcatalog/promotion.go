@@ -3,14 +3,12 @@ package roomcatalog
 import (
 	"cmp"
 	"context"
-	"errors"
 	"time"
 
 	"hubbub/api/caller"
 	"hubbub/api/identity"
 	"hubbub/api/module"
 	"hubbub/api/wire"
-	"hubbub/cluster/rpc"
 	"hubbub/internal/policy"
 	"hubbub/internal/storage/person"
 	"hubbub/room"
@@ -19,8 +17,6 @@ import (
 
 // maxImported limits the decisions that a room takes over, in one transaction. The newest are kept.
 const maxImported = 500
-
-const confirmTimeout = time.Second
 
 // promotion is what a new persistent room takes over from the ephemeral room of its name, which may be empty.
 type promotion struct {
@@ -160,46 +156,4 @@ func (r *Editor) rolesToKeep(p promotion) (kept []importedDecision) {
 func (e *entry) isDemotion(d roomdb.Decision) bool {
 	wasKept := d.Role == roleSpeaker && d.At.Equal(e.CreatedAt)
 	return d.Role != roleHost && !wasKept
-}
-
-// demoteKeptHosts applies the stored role of each host who was kept as a speaker.
-func (r *Editor) demoteKeptHosts(ctx context.Context, p promotion, key int64) {
-	for _, d := range p.kept {
-		if d.wasHost && d.Role != roleHost {
-			r.applyLive(ctx, p.Room, decisionOf(key, d.Person, d.RoleOverride, p.By.User.ID))
-		}
-	}
-}
-
-var errUnreachableNode = errors.New("a node is unreachable, and may have messages of its own")
-
-// isKnownEverywhere reports whether all nodes confirm that they have loaded a new room.
-func (r *Editor) isKnownEverywhere(ctx context.Context, key int64) bool {
-	ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
-	defer cancel()
-	unconfirmed := len(r.cfg.Nodes.Others()) + len(r.cfg.Nodes.Absent())
-	for _, page := range rpc.CallAll[catalogResponse](ctx, r.cfg.Nodes, kindCatalog, catalogRequest{After: key - 1}) {
-		if len(page.Rooms) > 0 && page.Rooms[0].Key == key {
-			unconfirmed--
-		}
-	}
-	return unconfirmed <= 0
-}
-
-func (p promotion) store(ctx context.Context, into module.StoredRoom) (err error) {
-	for _, carry := range p.carries {
-		if carry.Store != nil {
-			err = errors.Join(err, carry.Store(ctx, into))
-		}
-	}
-	return err
-}
-
-func (p promotion) finish(ctx context.Context, into module.StoredRoom) (err error) {
-	for _, carry := range p.carries {
-		if carry.Finish != nil {
-			err = errors.Join(err, carry.Finish(ctx, into))
-		}
-	}
-	return err
 }

@@ -116,7 +116,7 @@ func New(ctx context.Context, cfg Config) Rooms {
 	return Rooms{
 		Catalog:   c,
 		Decisions: decisions,
-		Editor:    &Editor{Decisions: decisions, mirror: loading.mirror},
+		Editor:    &Editor{Decisions: decisions, mirror: loading.mirror, unconfirmed: make(chan struct{}, maxUnconfirmed)},
 		List:      &List{Catalog: c},
 	}
 }

@@ -12,7 +12,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"hubbub/internal/storage"
 	"hubbub/server"
+	"hubbub/test/helpers/database"
 	"hubbub/test/helpers/inprocess"
 	"hubbub/test/helpers/scenario"
 	"hubbub/test/helpers/simnet"
@@ -40,6 +42,7 @@ type cohosted struct {
 	boss, ann               *user
 	key, link, invited, pin string
 	at                      testclient.Endpoint
+	db                      *storage.DB
 }
 
 func withCohostedRoom(t *testing.T, test func(t *testing.T, r cohosted)) {
@@ -49,7 +52,7 @@ func withCohostedRoom(t *testing.T, test func(t *testing.T, r cohosted)) {
 		withPhones(cfg)
 		cfg.Guests = false
 	}, func(t *testing.T, a, b *inprocess.Server) {
-		r := cohosted{boss: newOwner(t, a), at: unchecked(b)}
+		r := cohosted{boss: newOwner(t, a), at: unchecked(b), db: a.DB}
 		time.Sleep(spread)
 		r.ann = newAccount(t, r.at, "ann", "")
 		r.boss.must("join", object{"room": tea})
@@ -165,6 +168,33 @@ func TestPromotedRoomKeepsItsChatOnRequest(t *testing.T) {
 			})
 		})
 	}
+}
+
+// refuseMessages makes the disk seem full to each new message, until the returned function is called.
+func refuseMessages(t *testing.T, db *storage.DB) (repair func()) {
+	t.Helper()
+	database.Exec(t, db, `CREATE TABLE ballast (data)`)
+	database.Exec(t, db, `PRAGMA max_page_count = 2000`)
+	database.Exec(t, db, `CREATE TRIGGER fill BEFORE INSERT ON posts
+		BEGIN INSERT INTO ballast VALUES (zeroblob(20000000)); END`)
+	return func() { database.Exec(t, db, `DROP TRIGGER fill`) }
+}
+
+func TestPromotionOutlastsAnOutageAndItsCaller(t *testing.T) {
+	withCohostedRoom(t, func(t *testing.T, r cohosted) {
+		r.ann.must("chat", object{"text": "second"})
+		time.Sleep(spread)
+		repair := refuseMessages(t, r.db)
+
+		refusal := r.boss.call("make_room", object{"name": tea, "keepChat": true, "announceReaders": true})
+		require.Equal(t, http.StatusServiceUnavailable, refusal.Code, refusal)
+		r.boss.session.Close(1001, "reload")
+		time.Sleep(time.Second)
+		repair()
+		time.Sleep(5 * time.Second)
+
+		assert.Equal(t, []string{"ann: hello", "ann: second", "boss: promoted"}, postsIn(r.ann, tea))
+	})
 }
 
 func TestDeletingAPromotedRoomDeletesItsEarlierChat(t *testing.T) {
