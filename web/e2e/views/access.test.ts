@@ -264,4 +264,5 @@ test("deleting a private room leaves no call that others could see", async ({ pe
   await expect.poll(() => ask(ada.page, [["rooms", {}]])).toEqual([{ rooms: [] }]);
   for (const { page } of [ada, cleo])
     await expect(page.getByTestId("room-deleted")).toHaveText("surprise was deleted.");
+  await expect(ada.get("chat-input")).toHaveCount(0);
 });

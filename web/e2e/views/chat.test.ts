@@ -60,6 +60,29 @@ test("the host of an ephemeral room makes it persistent in its settings", async 
   await expect(ben.get("read-room").getByTestId("chat-message").last()).toContainText("We stay here");
 });
 
+test("a promotion does not mark the messages that a participant has seen as new", async ({ person, server }) => {
+  const house = new House(server);
+  const [ada, ben] = [person("Ada"), person("Ben")];
+  for (const one of [ada, ben]) {
+    await house.settle(one, "/r/porch");
+    await one.get("join-voice").click();
+    await one.expectConnected();
+  }
+  await ben.openChat();
+  await ada.say("Seen already");
+  await expect(message(ben, "Seen already")).toBeVisible();
+
+  await ada.get("room-settings").click();
+  await ada.get("keep-room").click();
+
+  await expect(ben.get("readers-message")).toBeVisible();
+  await ada.get("page-close").click();
+  await ada.say("Afterwards");
+  await expect(message(ben, "Afterwards")).toBeVisible();
+  const inOrder = ben.page.locator("[data-testid=unread-line], [data-testid=chat-message]");
+  await expect(inOrder.first()).toContainText("Seen already");
+});
+
 test("unread counts sync across devices, and a mention counts in a room", async ({ person, server }) => {
   const house = new House(server);
   const [ada, ben] = [person("Ada"), person("Ben")];

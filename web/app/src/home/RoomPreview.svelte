@@ -78,6 +78,7 @@
       const { reason, data } = error as Partial<HubbubError>;
       banned = data?.["banned"] === true;
       missing = reason === "not_found" ? "ephemeral" : reason === "forbidden" ? "closed" : "unavailable";
+      if (missing === "ephemeral") conversation = null;
     }
   }
 

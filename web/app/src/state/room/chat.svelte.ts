@@ -215,11 +215,17 @@ export class Chat {
     this.#read();
   }
 
+  /** Whether the user has seen a conversation's first messages before it was stored, and so without a read mark. */
+  protected hasShownEarlierMessages(): boolean {
+    return false;
+  }
+
   /** Opens a stored conversation at `seq`, the first unread message or the end. */
   async open(id: string, seq?: number): Promise<void> {
     if (this.#closed) return;
     const { conversations } = this.client;
-    const { last = 0, read = 0, unread = 0 } = conversations.get(id) ?? {};
+    const { last = 0, read: readMark = 0, unread = 0 } = conversations.get(id) ?? {};
+    const read = this.hasShownEarlierMessages() ? last - unread : readMark;
     const stored = conversations.timeline(id);
     this.loaded = false;
     this.follow(stored);

@@ -50,6 +50,7 @@ export class RoomChat extends Chat {
   #keys = 0;
   /** The server has said that the room has no conversation. */
   #isEphemeral = false;
+  #wasEphemeral = false;
   #mention: Entry | undefined;
   /** It is not known yet whether the room has stored messages. */
   #opening = $state(false);
@@ -87,6 +88,10 @@ export class RoomChat extends Chat {
   /** The recipient of the next message, if it is private. Only `endPrivate` clears it. */
   get target(): Recipient | null {
     return this.#target;
+  }
+
+  protected override hasShownEarlierMessages(): boolean {
+    return this.#wasEphemeral && !this.kept;
   }
 
   protected override extraEntries(): readonly Entry[] {
@@ -276,7 +281,7 @@ export class RoomChat extends Chat {
       const { id } = await conversations.open({ room: name });
       await this.open(id);
     } catch (error) {
-      if ((error as Partial<HubbubError>).reason === "not_found") this.#isEphemeral = true;
+      if ((error as Partial<HubbubError>).reason === "not_found") this.#isEphemeral = this.#wasEphemeral = true;
       this.#stop = conversations.on("list", () => {
         const found = conversations.ofRoom(name);
         if (!found) return;
