@@ -29,7 +29,7 @@ export const ended = {
   },
   locked: {
     title: "This room is locked",
-    text: (room: string) => `No one can join ${room} until someone in the room unlocks it.`,
+    text: (room: string) => `No one can join ${room} until a host unlocks it.`,
   },
   expired: {
     title: "Your session has expired",

@@ -10,7 +10,7 @@ export const ended: typeof en.ended = {
   replaced: { title: "您已在别处加入", text: (room) => `“${room}”已在另一个标签页或设备上打开。` },
   room_full: { title: "房间已满", text: (room) => `“${room}”已达人数上限，请稍后再试。` },
   forbidden: { title: "您没有访问权限", text: (room) => `需要账户或邀请才能加入“${room}”。` },
-  locked: { title: "房间已锁定", text: (room) => `“${room}”暂时无法加入，需由房间内的成员解锁。` },
+  locked: { title: "房间已锁定", text: (room) => `“${room}”暂时无法加入，需由主持人解锁。` },
   expired: { title: "会话已过期", text: () => "请刷新您原先访问的网站，再从那里重新打开房间。" },
   unauthorized: {
     title: "需要邀请",
