@@ -116,8 +116,12 @@ func New(ctx context.Context, cfg Config) Rooms {
 	return Rooms{
 		Catalog:   c,
 		Decisions: decisions,
-		Editor:    &Editor{Decisions: decisions, mirror: loading.mirror, unconfirmed: make(chan struct{}, maxUnconfirmed)},
-		List:      &List{Catalog: c},
+		Editor: &Editor{
+			Decisions:   decisions,
+			mirror:      loading.mirror,
+			unconfirmed: make(chan struct{}, maxUnconfirmed),
+		},
+		List: &List{Catalog: c},
 	}
 }
 

@@ -164,7 +164,11 @@ func TestPromotedRoomKeepsItsChatOnRequest(t *testing.T) {
 				r.ann.must("chat", object{"text": "again"})
 				time.Sleep(spread)
 				assert.Equal(t, c.want, postsIn(r.boss, tea))
-				assert.Equal(t, len(c.want) > 1, hasReceived(&member{user: r.ann}, "permanent, with its earlier messages"))
+				assert.Equal(
+					t,
+					len(c.want) > 1,
+					hasReceived(&member{user: r.ann}, "permanent, with its earlier messages"),
+				)
 			})
 		})
 	}
@@ -188,7 +192,7 @@ func TestPromotionOutlastsAnOutageAndItsCaller(t *testing.T) {
 
 		refusal := r.boss.call("make_room", object{"name": tea, "keepChat": true, "announceReaders": true})
 		require.Equal(t, http.StatusServiceUnavailable, refusal.Code, refusal)
-		r.boss.session.Close(1001, "reload")
+		require.NoError(t, r.boss.session.Close(1001, "reload"))
 		time.Sleep(time.Second)
 		repair()
 		time.Sleep(5 * time.Second)
