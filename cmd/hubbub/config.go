@@ -67,12 +67,12 @@ func (c *configCheckCommand) Run(args arguments, stdout results, stderr diagnost
 	return err
 }
 
-// localSettings returns the settings of this machine's server, or fallback if it has no configuration file.
+// localSettings returns the settings of this machine's server, or fallback if none were found.
 func localSettings(srv *locate.Server, fallback *settings.Server, log *slog.Logger) (*settings.Server, error) {
 	if err := srv.Unclear(); err != nil {
 		return nil, err
 	}
-	if srv.Config == "" {
+	if srv.Config == "" && len(srv.Given) == 0 {
 		log.Warn("found no configuration file: checking only the environment and the defaults", "hint", "--config=FILE")
 		return fallback, nil
 	}

@@ -84,6 +84,15 @@ func TestConfigCheckWarnsOfSettingsWithoutTheirFeature(t *testing.T) {
 	assert.NotContains(t, used.Stderr, "no effect")
 }
 
+func TestConfigCheckReadsTheFlagsOfAServerWithoutAFile(t *testing.T) {
+	t.Parallel()
+	env := []string{"XDG_DATA_HOME=" + t.TempDir()}
+	cli.StartServer(t, env, "--data="+t.TempDir(), "--public-url=https://voice.example.org", "--media-ip=127.0.0.1")
+	checked := cli.Run(t, env, "config", "check")
+	assert.Equal(t, "The configuration is valid.\n", checked.Printed(t))
+	assert.NotContains(t, checked.Stderr, "guest mode")
+}
+
 func TestConfigShow(t *testing.T) {
 	t.Parallel()
 	folder := t.TempDir()

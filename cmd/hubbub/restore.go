@@ -228,8 +228,12 @@ func (r *restoreCommand) restore(ctx context.Context, srv *locate.Server, stdout
 		fmt.Fprintln(stdout, "The backup is of a PostgreSQL database. To use one again, restore with --database.")
 	}
 	if len(restored.Settings) > 0 {
-		fmt.Fprintf(stdout, "The backup's settings differ from this server's, and were not applied. They are in %s.\n",
-			strings.Join(restored.Settings, " and "))
+		differ := "differ"
+		if len(srv.Unknown) > 0 {
+			differ = "may differ"
+		}
+		fmt.Fprintf(stdout, "The backup's settings %s from this server's, and were not applied. They are in %s.\n",
+			differ, strings.Join(restored.Settings, " and "))
 		warnAboutStores(srv, restored.Settings, stderr)
 		for line := range strings.Lines(from.Setting(environmentFile)) {
 			if variable, omitted := strings.CutPrefix(line, settings.OmittedPrefix); omitted {

@@ -73,6 +73,10 @@ func serve(
 ) (err error) {
 	var listening net.ListenConfig
 	listener, err := listening.Listen(ctx, "tcp", cfg.Listen)
+	if errors.Is(err, syscall.EADDRINUSE) && cfg.Secure() {
+		return fmt.Errorf("--listen: %w (the port is in use. If another web server has it, set --public-url instead "+
+			"of --domain, and proxy to 127.0.0.1:8080)", err)
+	}
 	if err != nil {
 		return fmt.Errorf("--listen: %w%s", err, portHint(err))
 	}
@@ -406,7 +410,8 @@ func nodeName(cfg *settings.Server, listening net.Addr) string {
 func warnAboutConfig(cfg *settings.Server, log *slog.Logger) {
 	switch {
 	case len(cfg.APIKey) == 0 && (!cfg.Public() || cfg.AllowGuests): // a public server generates a key
-		log.Warn("guest mode: anyone who can reach this address can join any room", "listen", cfg.Listen)
+		log.Warn("guest mode: anyone who can reach this address, also through a proxy, can join the rooms that are "+
+			"not private or for members", "listen", cfg.Listen)
 	case cfg.AllowGuests:
 		log.Warn("guests allowed: clients without a token can join any room that is not private or for members, "+
 			"and read its history", "listen", cfg.Listen)

@@ -59,6 +59,7 @@ func (w *addressWatcher) run(ctx context.Context) {
 			names,
 		)
 	}
+	w.warnIfNameIsLocal()
 	if i := slices.IndexFunc(
 		w.advertised, func(a netip.AddrPort) bool { return settings.IsBlockedMediaPort(int(a.Port())) },
 	); i >= 0 {
@@ -76,6 +77,7 @@ func (w *addressWatcher) poll(ctx context.Context) {
 		}
 		if len(found) > 0 && !sameSet(found, w.resolved) { // DNS servers rotate the order
 			w.resolved = found
+			w.warnIfNameIsLocal()
 		}
 	}
 	gone, err := w.media.RefreshAddresses(w.resolved)
@@ -107,6 +109,16 @@ func (w *addressWatcher) remedy() string {
 			" to this machine: it is resolved every few seconds"
 	}
 	return "update --media-ip, or omit it to detect addresses automatically"
+}
+
+// warnIfNameIsLocal warns of split-horizon DNS, with which the server cannot learn its public IPv4 address.
+func (w *addressWatcher) warnIfNameIsLocal() {
+	isPublic := func(a netip.Addr) bool { return a.Is4() && !a.IsPrivate() }
+	hasPrivate := slices.ContainsFunc(w.resolved, func(a netip.Addr) bool { return a.Is4() && a.IsPrivate() })
+	if w.cfg.MediaByName && hasPrivate && !slices.ContainsFunc(w.resolved, isPublic) {
+		w.log.Warn("the server's name resolves only to private addresses here: clients outside will get no video",
+			"names", w.cfg.MediaNames(), "hint", "set --media-ip to a name that resolves to the public address")
+	}
 }
 
 // warnIfLoopbackOnly warns when remote clients can reach signaling but not media.

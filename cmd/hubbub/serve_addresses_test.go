@@ -60,6 +60,21 @@ func TestMediaIPFollowsAHostName(t *testing.T) {
 	assert.Equal(t, media.Addresses("127.0.0.9", "127.0.0.2"), found)
 }
 
+func TestWarnsAboutANameWithOnlyPrivateAddresses(t *testing.T) {
+	for addresses, want := range map[string]bool{
+		"192.168.1.10": true, "192.168.1.10 2001:db8::1": true, "203.0.113.5 192.168.1.10": false, "127.0.0.1": false,
+	} {
+		var log bytes.Buffer
+		w := addressWatcher{
+			cfg:      &settings.Server{Domain: domain, MediaByName: true},
+			log:      slog.New(slog.NewTextHandler(&log, nil)),
+			resolved: media.Addresses(strings.Fields(addresses)...),
+		}
+		w.warnIfNameIsLocal()
+		assert.Equal(t, want, strings.Contains(log.String(), "--media-ip"), addresses)
+	}
+}
+
 // A server started before the network is up warns that media is unreachable.
 func TestWarnsAboutLoopbackOnlyMedia(t *testing.T) {
 	loopback, all := netip.MustParseAddrPort("127.0.0.1:7880"), netip.MustParseAddrPort("192.0.2.1:7880")

@@ -281,7 +281,7 @@ func guardPublic(cfg *settings.Server, log *slog.Logger, next http.Handler) http
 		Proxied:  true,
 		Log:      log,
 	}
-	return edge.WithPublicURL(string(cfg.PublicURL), hosts.Guard(next))
+	return edge.WithPublicURL(string(cfg.PublicURL), hosts.Guard(watchProxy(cfg, log, next)))
 }
 
 // guardAdmin protects --admin-listen against DNS rebinding.

@@ -132,7 +132,8 @@ func (r *run) adviceForBlocked(w mediaPath, blocked *blockedError) string {
 		portsOf(blocked.server.Ports))
 	if mismatched := r.mismatchedCandidates(blocked.server.Answer); mismatched != "" {
 		return fmt.Sprintf(
-			"The server advertises media at %s, which does not match its DNS name: check --media-ip. If it is correct: %s",
+			"The server advertises media at %s, which does not match its DNS name: check --public-url and --media-ip, "+
+				"and what the name resolves to on the server. If that is correct: %s",
 			mismatched,
 			advice,
 		)

@@ -26,7 +26,7 @@ export const admin = {
       download: "Their download loses packets, so others sound choppy to them.",
       delay: "Their high ping delays the conversation.",
     },
-    noUdp: "Their network blocks UDP, which makes this worse.",
+    noUdp: "Their network or the server’s firewall blocks UDP, which makes this worse.",
   },
   overview: {
     title: "Overview",

@@ -25,7 +25,7 @@ export const admin: typeof en.admin = {
       download: "对方下行丢包，听到的声音会断续。",
       delay: "对方延迟较高，对话会有滞后。",
     },
-    noUdp: "对方的网络屏蔽了 UDP，使问题更加严重。",
+    noUdp: "对方的网络或服务器的防火墙屏蔽了 UDP，使问题更加严重。",
   },
   overview: {
     title: "概览",
