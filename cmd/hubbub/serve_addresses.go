@@ -35,7 +35,10 @@ func newAddressWatcher(
 	cfg *settings.Server, media *sfu.SFU, listener *publicListener, log *slog.Logger,
 ) *addressWatcher {
 	lookup := resolve
-	if addsLocalAddresses(cfg) {
+	switch {
+	case hidesPublicAddresses(cfg):
+		lookup = resolveWithPrivate
+	case addsLocalAddresses(cfg):
 		lookup = resolveWithLocal
 	}
 	return &addressWatcher{

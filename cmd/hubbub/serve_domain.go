@@ -30,6 +30,13 @@ func deriveSettings(ctx context.Context, cfg *settings.Server) error {
 		if err := deriveFromDomain(ctx, cfg); err != nil {
 			return err
 		}
+	case hidesPublicAddresses(cfg):
+		local, _ := port.LocalAddresses()
+		if cfg.MediaIP, _ = resolveWithPrivate(ctx, cfg.Name()); len(cfg.MediaIP) == 0 {
+			// An empty list would stand for all local addresses.
+			cfg.MediaIP = withLocal([]netip.Addr{netip.MustParseAddr("127.0.0.1")}, withoutPublic(local))
+		}
+		cfg.MediaByName = true
 	case cfg.PublicURL != "" && len(cfg.MediaIP) == 0:
 		if local, err := port.LocalAddresses(); err == nil && !hasPublicIPv4(local) {
 			// If the lookup fails, the local addresses are used until it is retried.
@@ -114,12 +121,36 @@ func resolveWithLocal(ctx context.Context, name string) ([]netip.Addr, error) {
 		return nil, err
 	}
 	local, err := port.LocalAddresses()
+	return withLocal(found, local), err
+}
+
+// hidesPublicAddresses reports whether the server is set up for a tunnel. Anybody can ask for the media addresses, so
+// they must then reveal no public address of this machine that its name does not.
+func hidesPublicAddresses(cfg *settings.Server) bool {
+	return cfg.WebSocketVoice == "first" && cfg.PublicURL != "" && !cfg.Secure() && len(cfg.MediaHosts) == 0
+}
+
+// resolveWithPrivate is like resolveWithLocal, without the public local addresses, such as a home's IPv6 address.
+func resolveWithPrivate(ctx context.Context, name string) ([]netip.Addr, error) {
+	found, err := resolve(ctx, name)
+	if err != nil || len(found) == 0 {
+		return nil, err
+	}
+	local, err := port.LocalAddresses()
+	return withLocal(found, withoutPublic(local)), err
+}
+
+func withLocal(found, local []netip.Addr) []netip.Addr {
 	for _, a := range local {
 		if a.IsGlobalUnicast() && !slices.Contains(found, a) {
 			found = append(found, a)
 		}
 	}
-	return found, err
+	return found
+}
+
+func withoutPublic(addresses []netip.Addr) []netip.Addr {
+	return slices.DeleteFunc(slices.Clone(addresses), port.IsPublic)
 }
 
 // resolve returns the addresses of name except loopback ones, to which many systems map their own hostname in
