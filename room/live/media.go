@@ -61,12 +61,13 @@ func (rs *Rooms) reportNoMedia(message, name string, who room.JoinRequest) {
 	})
 }
 
-// likelyCause returns a troubleshooting hint. If other clients have connected from the internet over UDP or TCP, the
-// server's ports are open.
+// likelyCause returns a troubleshooting hint. If other clients have connected from the internet over UDP or TCP, at
+// least one of the server's ports is open.
 func likelyCause(udp, tcp bool) string {
 	if udp || tcp {
-		return "other clients have connected, so this participant's network probably blocks media: " +
-			"only TURN on port 443, which comes with --domain, gives them video"
+		return "other clients have connected: run `hubbub check` from another machine to see that every media port " +
+			"is open. If so, this participant's network blocks media, and only TURN on port 443, which comes with " +
+			"--domain, gives them video"
 	}
 	return "no client has connected from the internet yet: a server or hosting firewall blocks the media ports, " +
 		"or --media-ip is wrong; run `hubbub check` from another machine"

@@ -53,6 +53,7 @@ func (r *run) checkAudio(ctx context.Context, relays json.RawMessage) {
 	for _, w := range paths {
 		hasWebRTC = r.checkPath(ctx, w) || hasWebRTC
 	}
+	r.checkMediaPorts(ctx, r.lastEcho)
 	if !hasTURN {
 		r.advise("TURN", "not configured", "Clients on networks that allow only port 443 get no video. "+
 			"That needs TURN on port 443, which the server has with --domain and no proxy in front of it.")
@@ -126,6 +127,10 @@ func (r *run) measure(
 // adviceForBlocked works out on which side the media ports are blocked.
 func (r *run) adviceForBlocked(w mediaPath, blocked *blockedError) string {
 	if slices.Contains(blocked.server.Reached, strings.ToLower(w.name)) {
+		if len(blocked.server.Ports) > 1 {
+			return fmt.Sprintf("Other clients reach one of the server's ports over %s. If all of %s are open and "+
+				"forwarded, this network is blocking it.", w.name, portsOf(blocked.server.Ports))
+		}
 		return "Other clients reach the server over " + w.name + ", so this network is blocking it."
 	}
 	advice := fmt.Sprintf("Allow inbound %s on %s in the server's firewall and the hosting provider's.", w.name,
@@ -211,6 +216,7 @@ func (r *run) echo(ctx context.Context, w mediaPath, received *reception) (*echo
 		p.leave()
 		return nil, fmt.Errorf("request echo: %w", err)
 	}
+	r.lastEcho = answer
 	if p.media.Connected(ctx) != nil {
 		p.leave()
 		return nil, &blockedError{addresses(answer.Answer, w), answer}

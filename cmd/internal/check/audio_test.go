@@ -20,9 +20,9 @@ func TestAdviceNamesBlockingSide(t *testing.T) {
 		"no clients yet":               {r, nil, "Allow inbound UDP on ports 7880 to 7882 in the server's firewall"},
 		"perhaps behind a tunnel":      {r, nil, "in the router. Behind a tunnel or proxy, set --media-ip"},
 		"others connect over TCP":      {r, []string{"tcp"}, "Allow inbound UDP"},
-		"others connect over it":       {r, []string{"tcp", "udp"}, "so this network is blocking"},
+		"others connect over it":       {r, []string{"tcp", "udp"}, "Other clients reach"},
 		"media at another address":     {&run{addresses: []string{"192.0.2.9"}}, nil, "advertises media at 192.0.2.1, which does not match its DNS name"},
-		"another address, but correct": {&run{addresses: []string{"192.0.2.9"}}, []string{"udp"}, "so this network is blocking"},
+		"another address, but correct": {&run{addresses: []string{"192.0.2.9"}}, []string{"udp"}, "Other clients reach"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			closed := &blockedError{

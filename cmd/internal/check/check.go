@@ -59,6 +59,7 @@ type run struct {
 	addresses []string
 	// uninvited is true if the server requires an invitation and we have none. The echo test works without one.
 	uninvited bool
+	lastEcho  client.EchoResult // names a node's media addresses
 }
 
 // Run reports each finding as it is made and returns whether voice works. An error means that no check could run.

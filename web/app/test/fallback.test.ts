@@ -18,7 +18,7 @@ test.each([
   ["a node of an earlier release", [{} as NodeStatus], ""],
   ["a server behind a tunnel", [behindTunnel], `${t.webSockets(2, 2)} ${t.openPorts("7882")}`],
   ["such a server once its users have left", [node({ usedWebSockets: true })], t.openPorts("7882")],
-  ["a user behind a firewall", [withOfficeUser], `${t.webSockets(1, 3)} ${t.portsOpen}`],
+  ["a user behind a firewall", [withOfficeUser], `${t.webSockets(1, 3)} ${t.portsOpen("7883")}`],
   ["a cluster with one closed node", [behindTunnel, withOfficeUser], `${t.webSockets(3, 5)} ${t.openPorts("7882")}`],
 ])("the advice for %s", (_, nodes, advice) => {
   expect(describeFallback(nodes, t)).toBe(advice);

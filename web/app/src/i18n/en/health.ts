@@ -78,7 +78,8 @@ export const health = {
       `${n} of ${plural(all, "voice connection", "voice connections")} use HTTPS instead of WebRTC, and have no video.`,
     openPorts: (ports: string) =>
       `Nobody has reached the media ports from the internet. For video, open UDP and TCP ${ports} in the firewall, and forward them in the router. Behind a tunnel or proxy, also set --media-ip to the server’s own public address or host name.`,
-    portsOpen: "Other users reach the media ports, so these users’ networks block them.",
+    portsOpen: (ports: string) =>
+      `Other users reach the server. Check that all media ports (${ports}) are open and forwarded. If they are, these users’ networks block them.`,
     split: "The nodes use different databases or buckets, so users see different data. Compare their settings.",
     dataId: (id: string) => `data ID ${id}`,
     clocksDiffer: "The nodes’ clocks differ. Synchronize them, for example with NTP.",

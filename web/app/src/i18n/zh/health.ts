@@ -65,7 +65,8 @@ export const health: typeof en.health = {
     webSockets: (n, all) => `${all} 个语音连接中有 ${n} 个通过 HTTPS 而非 WebRTC 传输，无法使用视频。`,
     openPorts: (ports) =>
       `尚无人从互联网连上媒体端口。如需视频，请在防火墙中开放 UDP 和 TCP 端口 ${ports}，并在路由器中设置端口转发。使用隧道或代理时，还需将 --media-ip 设为服务器自己的公网地址或主机名。`,
-    portsOpen: "其他用户可以连上媒体端口，因此是这些用户的网络阻止了连接。",
+    portsOpen: (ports) =>
+      `其他用户可以连上服务器。请确认所有媒体端口（${ports}）均已开放并转发；若已如此，则是这些用户的网络阻止了连接。`,
     split: "各节点使用了不同的数据库或存储桶，用户看到的数据不一致。请核对各节点的配置。",
     dataId: (id) => `数据 ID ${id}`,
     clocksDiffer: "各节点的时钟不一致。请同步时钟，例如使用 NTP。",

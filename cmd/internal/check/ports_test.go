@@ -1,0 +1,37 @@
+package check
+
+import (
+	"net"
+	"net/netip"
+	"strconv"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"hubbub/signaling/client"
+)
+
+func TestPartlyOpenMediaPortsAreReported(t *testing.T) {
+	t.Parallel()
+	listen := func(host string) int {
+		listener, err := new(net.ListenConfig).Listen(t.Context(), "tcp", host+":0")
+		require.NoError(t, err)
+		t.Cleanup(func() { assert.NoError(t, listener.Close()) })
+		return int(netip.MustParseAddrPort(listener.Addr().String()).Port())
+	}
+	open, alsoOpen := listen("127.0.0.1"), listen("127.0.0.1")
+	const closed = 0 // no listener can have it
+	findings := func(ports ...int) (all []Finding) {
+		r := &run{report: func(f Finding) { all = append(all, f) }}
+		const answer = "a=candidate:1 1 udp 1 127.0.0.1 7880 typ host"
+		r.checkMediaPorts(t.Context(), client.EchoResult{Answer: answer, Ports: ports})
+		return all
+	}
+
+	assert.Empty(t, findings(open, alsoOpen))
+	assert.Empty(t, findings(closed, closed), "the echo tests have reported that")
+	partly := findings(open, closed)
+	require.Len(t, partly, 1)
+	assert.Equal(t, "no response from TCP "+strconv.Itoa(closed), partly[0].Detail)
+}
