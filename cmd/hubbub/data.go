@@ -45,10 +45,15 @@ func dataFolder(data string) (certs.Folder, error) {
 	if err != nil {
 		return "", &settings.Error{Setting: "data", Problem: "required because there is no home directory"}
 	}
+	return certs.Folder(dataFolderIn(home)), nil
+}
+
+// dataFolderIn returns the default data folder in a home directory.
+func dataFolderIn(home string) string {
 	if runtime.GOOS == "darwin" {
-		return certs.Folder(filepath.Join(home, "Library", "Application Support", "hubbub")), nil
+		return filepath.Join(home, "Library", "Application Support", "hubbub")
 	}
-	return certs.Folder(filepath.Join(home, ".local", "share", "hubbub")), nil
+	return filepath.Join(home, ".local", "share", "hubbub")
 }
 
 // invitationKeys returns the keys for invitations when --api-key is not set. The first signs and all verify. Cluster

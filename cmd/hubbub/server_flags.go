@@ -5,6 +5,8 @@ import (
 	"io"
 	"maps"
 	"os"
+	"os/user"
+	"path/filepath"
 	"time"
 
 	"github.com/alecthomas/kong"
@@ -54,7 +56,26 @@ func (f *configFlag) find(given settings.Values) (*locate.Server, error) {
 			return nil, err
 		}
 	}
-	return awaitStart(func() *locate.Server { return thisMachine().Find(given) }, os.Stderr), nil
+	srv := awaitStart(func() *locate.Server { return thisMachine().Find(given) }, os.Stderr)
+	if name := os.Getenv("SUDO_USER"); name != "" {
+		if invoker, err := user.Lookup(name); err == nil {
+			warnAboutSudo(srv, invoker, os.Stderr)
+		}
+	}
+	return srv, nil
+}
+
+// warnAboutSudo names the data of the user who ran sudo, if root has no server.
+func warnAboutSudo(srv *locate.Server, invoker *user.User, stderr io.Writer) {
+	hasDatabase := func(folder string) bool {
+		_, err := os.Stat(filepath.Join(folder, databaseFile))
+		return err == nil
+	}
+	theirs := dataFolderIn(invoker.HomeDir)
+	if !srv.Named && !srv.Service && !srv.Running && !hasDatabase(srv.Folder) && hasDatabase(theirs) {
+		fmt.Fprintf(stderr, "Warning: root has no server, but %s has one in %s. Run this command without sudo.\n",
+			invoker.Username, theirs)
+	}
 }
 
 // awaitStart returns the server once it is no longer starting. Until then, its database may be missing or half
