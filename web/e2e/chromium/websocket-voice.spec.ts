@@ -56,8 +56,10 @@ test("voice moves to a WebSocket behind a firewall, and back when that opens", a
     await ben.get("camera").click();
     await expect(ada.get("banner")).toContainText("Video is unavailable");
     await expect(ada.tile(ben)).toContainText("Video is unavailable");
+    await expect(ben.get("banner")).toContainText("Ada can’t see your video");
     firewall.open();
     await expect(ada.get("banner")).toHaveCount(0, { timeout: 60_000 });
+    await expect(ben.get("banner")).toHaveCount(0);
     await expectToSee(ada, [ben.picture]);
     await expectToHearEachOther(ada, ben);
   });

@@ -92,3 +92,18 @@ test("a moderator bans a member who came by an owner's invite, and sees them ret
   await cy.page.goto("/");
   await expect(cy.get("open-sign-in")).toBeVisible();
 });
+
+test("participants learn that a restart has unlocked their room", async ({ person, server }) => {
+  const ada = person("Ada");
+  await ada.enter("den");
+  await ada.get("host-tools").click();
+  await ada.get("lock").click();
+  await expect(ada.get("room-locked")).toBeVisible();
+
+  await server.stop();
+  await server.start();
+
+  await expect(ada.get("banner")).toContainText("no longer locked");
+  await ada.get("banner").getByRole("button").click();
+  await expect(ada.page.getByText("no longer locked")).toHaveCount(0);
+});

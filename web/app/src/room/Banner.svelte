@@ -1,7 +1,7 @@
 <script lang="ts">
   import { fly } from "svelte/transition";
   import { deviceWords } from "../i18n/device-words";
-  import { usePage, useRoomPart } from "../state/context";
+  import { usePage, usePeople, useRoomPart } from "../state/context";
   import { openConnectionTest } from "../state/app/global-dialogs.svelte";
   import EncryptionProblem from "./EncryptionProblem.svelte";
 
@@ -10,6 +10,7 @@
   const transport = $derived.by(useRoomPart("transport"));
   const voice = $derived.by(useRoomPart("voice"));
   const video = $derived.by(useRoomPart("video"));
+  const people = usePeople();
   const t = $derived(language.t.banner);
 
   /** A device that the user has turned on but the system has muted. */
@@ -21,17 +22,23 @@
         : null,
   );
   let knowsOfNoVideo = $state(false);
+  /** The IDs of the participants of whom the user knows that they get no video. */
+  let knownUnreached = $state.raw<readonly string[]>([]);
+  const unreached = $derived(video.unreached.filter(({ id }) => !knownUnreached.includes(id)));
+  const maxNames = 3;
   let knowsOfEcho = $state(false);
   // Firefox removes next to none of that echo (`make measure WHAT=delay CASES=echo-websocket IN_FIREFOX=viewer`).
   const mayEcho = $derived(transport.webSocketVoice === "active" && navigator.userAgent.includes("Firefox/"));
   const kind = $derived.by(() => {
     if (transport.connection === "reconnecting" || transport.connection === "connecting") return "reconnecting";
     if (roomInfo.encryption.state === "failed") return "encryption";
+    if (roomInfo.hasLostLock) return "unlocked";
     if (transport.playbackBlocked) return "playback";
     if (transport.mediaProblem) return "media";
     if (silenced) return "silenced";
     if (voice.afterAbsence) return "absence";
     if (video.isMissed && !knowsOfNoVideo) return "no-video";
+    if (unreached.length > 0) return "unreached";
     return mayEcho && voice.hasMicrophone && !knowsOfEcho ? "echo" : null;
   });
   const mediaText = $derived.by(() => {
@@ -77,12 +84,23 @@
         >
           {t.reopen}
         </button>
+      {:else if kind === "unlocked"}
+        <span role="alert">{deviceWords(language.locale).lostLock}</span>
+        <button type="button" class="button" onclick={() => (roomInfo.hasLostLock = false)}>{t.gotIt}</button>
       {:else if kind === "absence"}
         <span role="status">{t.absence}</span>
         <button type="button" class="button" onclick={() => voice.dismissAbsence()}>{t.gotIt}</button>
       {:else if kind === "no-video"}
         <span role="status">{deviceWords(language.locale).noVideo}</span>
         <button type="button" class="button" onclick={() => (knowsOfNoVideo = true)}>{t.gotIt}</button>
+      {:else if kind === "unreached"}
+        {@const names = unreached.slice(0, maxNames).map((person) => people.label(person))}
+        <span role="status">
+          {deviceWords(language.locale).unreached(language.series(names), unreached.length - names.length)}
+        </span>
+        <button type="button" class="button" onclick={() => (knownUnreached = video.unreached.map(({ id }) => id))}>
+          {t.gotIt}
+        </button>
       {:else if kind === "echo"}
         <span role="status">{deviceWords(language.locale).useHeadphones}</span>
         <button type="button" class="button" onclick={() => (knowsOfEcho = true)}>{t.gotIt}</button>
@@ -137,7 +155,9 @@
   .playback,
   .silenced,
   .absence,
+  .unlocked,
   .no-video,
+  .unreached,
   .echo,
   .media {
     padding-right: 8px;

@@ -20,6 +20,9 @@ export const devices = {
   holdEitherKey: (key: string) => `Hold ${key} or your hubbub-ptt key to talk`,
   noVideo: "Video is unavailable: your network or the server’s firewall blocks it. Voice still works.",
   useHeadphones: "Use headphones. On this connection, Firefox may send the others their own echo.",
+  unreached: (names: string, others: number) =>
+    `${names}${others > 0 ? ` and ${others} more` : ""} can’t see your video: a firewall blocks it. Voice still works.`,
+  lostLock: "This room is no longer locked. That changed while you were reconnecting.",
   noVideoShort: "Video is unavailable",
   onlyVoice: "Voice works over HTTPS, but video can’t connect. Here’s what to try:",
   noFallback:

@@ -21,6 +21,9 @@ export const devices: typeof en.devices = {
   holdEitherKey: (key) => `按住 ${key} 或 hubbub-ptt 的按键说话`,
   noVideo: "视频不可用：被当前网络或服务器的防火墙阻止。语音仍可使用。",
   useHeadphones: "请使用耳机。使用当前连接时，Firefox 可能让其他人听到自己的回声。",
+  unreached: (names, others) =>
+    `${names}${others > 0 ? `和另外 ${others} 人` : ""}看不到您的视频：被防火墙阻止。语音仍可使用。`,
+  lostLock: "此房间已不再锁定。这是在您重新连接期间发生的变化。",
   noVideoShort: "视频不可用",
   onlyVoice: "语音可通过 HTTPS 使用，但视频无法连接。请尝试以下方法：",
   noFallback: "无法连接语音：WebRTC 被阻止，且此浏览器无法改用 HTTPS。请更新浏览器，或在电脑上使用 Chrome 或 Firefox。",

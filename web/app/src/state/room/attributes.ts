@@ -28,6 +28,11 @@ export function playsMusic(person: Participant): boolean {
   return person.attributes["music"] === "yes";
 }
 
+/** Whether the participant's connection carries no video. */
+export function hasOnlyVoice(person: Participant): boolean {
+  return person.attributes["voiceOnly"] === "yes";
+}
+
 /** Whether one side of a call captions their own speech. `asked`: they have not decided yet. */
 export type SelfCaptioning = (typeof selfCaptioning)[number];
 const selfCaptioning = ["on", "installing", "asked", "unsupported", "off"] as const;
@@ -51,8 +56,8 @@ export interface CallCaptioning {
 const qualityDebounceMs = 5000;
 
 /**
- * Publishes the user's connection quality, deafened state, music mode and caption state. Quality is debounced by five
- * seconds to limit broadcasts in large rooms.
+ * Publishes the user's connection quality, deafened state, music mode, caption state and lack of video. Quality is
+ * debounced by five seconds to limit broadcasts in large rooms.
  */
 export class AttributePublisher {
   readonly #send: (attributes: Record<string, string>) => void;
@@ -60,6 +65,7 @@ export class AttributePublisher {
   #quality: QualityScore | undefined;
   #deafened = false;
   #music = false;
+  #voiceOnly = false;
   #captions: Record<string, string> = {};
   #input: Record<string, string> = {};
   #timer: ReturnType<typeof setTimeout> | undefined;
@@ -87,6 +93,12 @@ export class AttributePublisher {
   music(music: boolean): void {
     if (music === this.#music) return;
     this.#music = music;
+    this.#publish();
+  }
+
+  voiceOnly(voiceOnly: boolean): void {
+    if (voiceOnly === this.#voiceOnly) return;
+    this.#voiceOnly = voiceOnly;
     this.#publish();
   }
 
@@ -119,6 +131,7 @@ export class AttributePublisher {
     if (this.#quality) attributes["quality"] = this.#quality;
     if (this.#deafened) attributes["deafened"] = "yes";
     if (this.#music) attributes["music"] = "yes";
+    if (this.#voiceOnly) attributes["voiceOnly"] = "yes";
     const serialized = JSON.stringify(attributes);
     if (serialized === this.#lastSent) return;
     this.#lastSent = serialized;

@@ -14,6 +14,8 @@ export class RoomInfo {
   peerName = $state<string>();
   /** New participants cannot join. */
   locked = $state(false);
+  /** The lock was gone after a reconnect, as it is in an ephemeral room after a restart of the server. */
+  hasLostLock = $state(false);
   /** Whether everyone may invite, not only hosts. */
   inviting = $state(false);
   /** The per-participant audio bitrate cap in kbit/s. */
@@ -59,7 +61,10 @@ export class RoomInfo {
       this.#room.on("participants", () => this.#readHostSettings()),
       this.#room.on("groupCall", () => (this.inGroupCall = true)),
       this.#room.on("key", (key) => (this.key = key)),
-      this.#room.on("locked", (locked) => (this.locked = locked)),
+      this.#room.on("locked", (locked) => {
+        this.locked = locked;
+        this.hasLostLock = !locked && this.#client.state !== "connected";
+      }),
       this.#room.on("participants", () => this.#readPeer()),
       this.#room.on("encryption", (status) => {
         this.#readPeer(); // their arrival may be the cause

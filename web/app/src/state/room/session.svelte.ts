@@ -230,7 +230,9 @@ export class Session implements RoomParts {
     const enforceTextOnly = () => {
       if (this.roomInfo.settings?.textOnly) void this.video.stopPublishing();
     };
+    const publishTransport = () => this.#publisher.voiceOnly(room.webSocketVoice === "active");
     enforceTextOnly();
+    publishTransport();
     this.speakingPermission.sync();
     this.#stops.push(
       client.on("roomSettings", enforceTextOnly),
@@ -238,6 +240,7 @@ export class Session implements RoomParts {
       client.ownState.on("toggle", (what, on) => this.voice.toggle(what, on)),
       client.ownState.on("whisperKey", (change) => this.whispers.followRemoteKey(change)),
       room.on("quality", ({ score }) => this.#publisher.quality(score)),
+      room.on("media", publishTransport),
       keepAwake(),
     );
   }

@@ -11,6 +11,7 @@ import type { BlockFilter } from "../app/block-filter.svelte";
 import { toCaptureError } from "../app/capture.svelte";
 import type { Page } from "../app/page.svelte";
 import type { VoiceRoom } from "../app/voice-client";
+import { hasOnlyVoice } from "./attributes";
 import { LivePublishing } from "./publishing.svelte";
 import { VideoChoices } from "./video-choices.svelte";
 
@@ -150,6 +151,12 @@ export class Video {
     const isOn = ({ camera, screen }: Participant) => camera || screen;
     const isOwnMissed = this.camera !== null || this.screen !== null || this.#wantedCamera;
     return this.isBlocked && (isOwnMissed || this.#people().some(isOn));
+  }
+
+  /** The participants whose connection keeps the user's camera or screen from them. */
+  get unreached(): Participant[] {
+    const isSending = !this.isBlocked && (this.camera !== null || this.screen !== null);
+    return isSending ? this.#people().filter((person) => !this.#isOwn(person) && hasOnlyVoice(person)) : [];
   }
 
   /** The localized reason why the user cannot publish; empty if they can. What is on already waits for WebRTC. */
