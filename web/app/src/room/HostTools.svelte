@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { moveWords } from "../i18n/move-words";
   import BroadcastDialog from "../broadcast/BroadcastDialog.svelte";
   import Confirm from "../dialogs/Confirm.svelte";
   import { usePage, useRoomPart } from "../state/context";
@@ -53,7 +54,7 @@
       disabled={roster.people.length < 2 || roomInfo.key !== undefined}
       onclick={() => (moving = true)}
     >
-      {t.moves.moveEveryone}
+      {moveWords(language.locale).moveEveryone}
     </MenuItem>
     <MenuItem icon={roomInfo.locked ? "unlock" : "lock"} testid="lock" onclick={lock}>
       {roomInfo.locked ? t.room.unlock : t.room.lock}

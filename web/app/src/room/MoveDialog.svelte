@@ -1,6 +1,7 @@
 <script lang="ts">
   import { parseRoomLink, type Participant, type RoomSummary } from "@hubbub/client";
   import { onDestroy } from "svelte";
+  import { moveWords } from "../i18n/move-words";
   import { useConfirm } from "../state/use-confirm";
   import { useConnection, usePage, usePeople, useRoomPart } from "../state/context";
   import { previewRoom } from "../state/room/room-preview";
@@ -21,7 +22,7 @@
   const { language, titles } = page;
   const connection = useConnection();
   const confirm = useConfirm();
-  const t = $derived(language.t.moves);
+  const t = $derived(moveWords(language.locale));
 
   let rooms = $state.raw<readonly RoomSummary[]>([]);
   const viewer = $derived({ id: connection.user?.id, moderates: connection.may("arrange_rooms"), isOwn: () => false });

@@ -1,5 +1,6 @@
 <script lang="ts">
   import type { CallMedia, Moderation, Participant, Role } from "@hubbub/client";
+  import { moveWords } from "../i18n/move-words";
   import { accessWords } from "../i18n/access-words";
   import ConfirmWithLinks from "../moderation/ConfirmWithLinks.svelte";
   import { openSettings } from "../state/app/global-dialogs.svelte";
@@ -171,7 +172,7 @@
         disabled={roomInfo.key !== undefined}
         onclick={() => (asking = "move")}
       >
-        {language.t.moves.move}
+        {moveWords(language.locale).move}
       </MenuItem>
     {/if}
     <MenuItem

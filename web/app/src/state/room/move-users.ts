@@ -1,5 +1,5 @@
 import { HubbubError, type Participant } from "@hubbub/client";
-import type { Dictionary } from "../../i18n/en";
+import { moveWords } from "../../i18n/move-words";
 import type { Page } from "../app/page.svelte";
 import type { VoiceClient } from "../app/voice-client";
 
@@ -10,7 +10,7 @@ function moveFailureReason({
 }: {
   readonly code: number;
   readonly data: { readonly banned?: unknown; readonly locked?: unknown; readonly encryption?: unknown };
-}): keyof Dictionary["moves"]["why"] {
+}): keyof ReturnType<typeof moveWords>["why"] {
   if (data.encryption) return "encrypted";
   if (data.banned) return "banned";
   if (data.locked) return "locked";
@@ -38,7 +38,7 @@ export async function moveUsers(
 ): Promise<void> {
   const nameOf = (user: string) => people.find((person) => person.user === user)?.name ?? "";
   const { labels, language, titles, toasts } = page;
-  const t = language.t.moves;
+  const t = moveWords(language.locale);
   try {
     const { moved, away, stayed } = await client.move(room, users && { users });
     const gone = [...moved, ...away].map((user) => labels.label(user));
