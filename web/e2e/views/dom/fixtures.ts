@@ -29,8 +29,9 @@ export const test = base.extend<Fixtures>({
   },
   serverOptions: {},
   // It stops before the problems are checked, because a fixture that throws ends the teardown.
-  server: async ({ serverOptions, problems: _ }, use) => {
+  server: async ({ serverOptions, problems: _, onTestFailed }, use) => {
     const server = await Server.start(serverOptions);
+    onTestFailed(() => console.log(server.log));
     await use(server);
     await server.stop();
   },
