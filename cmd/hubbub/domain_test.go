@@ -194,6 +194,14 @@ func TestCheckReportsProblems(t *testing.T) {
 	}
 }
 
+func TestCheckTriesEveryMediaPort(t *testing.T) {
+	t.Parallel()
+	s := cli.StartServer(t, nil, "--data=memory", "--media-workers=3")
+	got := cli.Run(t, nil, "check", s.URL)
+	assert.Regexp(t, `ok  media ports +UDP: ports \d+ to \d+ are open`, got.Stdout)
+	assert.Regexp(t, `ok  media ports +TCP: ports \d+ to \d+ are open`, got.Stdout)
+}
+
 func TestMediaIPFromDNSBehindNAT(t *testing.T) {
 	for text, public := range map[string]bool{
 		"127.0.0.1 192.168.1.5 2001:db8::5": false, // at home

@@ -49,9 +49,8 @@ func (r *run) checkAudio(ctx context.Context, relays json.RawMessage) {
 	if hasTURN {
 		paths = append(paths, mediaPath{name: "TURN", relays: relays, advice: r.adviceForTURN(relays)})
 	}
-	hasWebRTC := false
 	for _, w := range paths {
-		hasWebRTC = r.checkPath(ctx, w) || hasWebRTC
+		r.hasWebRTC = r.checkPath(ctx, w) || r.hasWebRTC
 	}
 	r.checkMediaPorts(ctx, r.lastEcho)
 	if !hasTURN {
@@ -60,7 +59,7 @@ func (r *run) checkAudio(ctx context.Context, relays json.RawMessage) {
 	}
 	hasWebSocket := r.checkWebSocketVoice(ctx)
 	switch {
-	case hasWebRTC:
+	case r.hasWebRTC:
 	case hasWebSocket:
 		r.advise("video", "only the WebSocket is open",
 			"Voice works in browsers. Video, screen sharing and native clients need UDP or TCP: see above.")
@@ -134,7 +133,10 @@ func (r *run) adviceForBlocked(w mediaPath, blocked *blockedError) string {
 		return "Other clients reach the server over " + w.name + ", so this network is blocking it."
 	}
 	advice := fmt.Sprintf("Allow inbound %s on %s in the server's firewall and the hosting provider's.", w.name,
-		portsOf(blocked.server.Ports))
+		portsOf(blocked.server.Ports)) + " At home, also forward them in the router."
+	if r.hasWebRTC { // so the server's address is correct
+		return advice + " If that is done, this network is blocking it."
+	}
 	if mismatched := r.mismatchedCandidates(blocked.server.Answer); mismatched != "" {
 		return fmt.Sprintf(
 			"The server advertises media at %s, which does not match its DNS name: check --public-url and --media-ip, "+
@@ -143,8 +145,8 @@ func (r *run) adviceForBlocked(w mediaPath, blocked *blockedError) string {
 			advice,
 		)
 	}
-	return advice + " At home, also forward them in the router. Behind a tunnel or proxy, set --media-ip to the " +
-		"server's own public address or host name. If all that is done, this network is blocking it."
+	return advice + " Behind a tunnel or proxy, set --media-ip to the server's own public address or host name. " +
+		"If all that is done, this network is blocking it."
 }
 
 // portsOf formats the range of media ports, one per media worker.

@@ -22,6 +22,7 @@ func TestAdviceNamesBlockingSide(t *testing.T) {
 		"others connect over TCP":      {r, []string{"tcp"}, "Allow inbound UDP"},
 		"others connect over it":       {r, []string{"tcp", "udp"}, "Other clients reach"},
 		"media at another address":     {&run{addresses: []string{"192.0.2.9"}}, nil, "advertises media at 192.0.2.1, which does not match its DNS name"},
+		"another address has worked":   {&run{addresses: []string{"192.0.2.9"}, hasWebRTC: true}, nil, "in the router. If that is done"},
 		"another address, but correct": {&run{addresses: []string{"192.0.2.9"}}, []string{"udp"}, "Other clients reach"},
 	} {
 		t.Run(name, func(t *testing.T) {

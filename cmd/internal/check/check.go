@@ -59,6 +59,7 @@ type run struct {
 	addresses []string
 	// uninvited is true if the server requires an invitation and we have none. The echo test works without one.
 	uninvited bool
+	hasWebRTC bool              // an echo test over WebRTC has connected
 	lastEcho  client.EchoResult // names a node's media addresses
 }
 
