@@ -109,6 +109,9 @@ func warnAboutService(srv *locate.Server, log *slog.Logger) {
 		log.Warn("only root can read this file: the service will not start", "file", file,
 			"hint", "copy it to /etc/hubbub, with the group hubbub-config and mode 0640")
 	}
+	for _, warning := range unwritableFolders(srv) {
+		log.Warn("unusable folder", "hint", warning)
+	}
 }
 
 func warningsTo(stderr diagnostics) *slog.Logger {

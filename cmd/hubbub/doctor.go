@@ -11,6 +11,7 @@ import (
 	"maps"
 	"net/http"
 	"os/signal"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -148,7 +149,17 @@ func (c *doctorCommand) review(ctx context.Context, srv *locate.Server) (invalid
 	for i, err := range invalid {
 		invalid[i] = srv.Explain(err)
 	}
-	return invalid, append(doubtful, switches(srv)...)
+	return invalid, slices.Concat(doubtful, switches(srv), unwritableFolders(srv))
+}
+
+// unwritableFolders describes the configured folders that are outside the systemd service's sandbox.
+func unwritableFolders(srv *locate.Server) (warnings []string) {
+	for _, folder := range []string{srv.Next.Data, srv.Next.Backups.Folder} {
+		if obstacle := srv.Obstacle(folder); filepath.IsAbs(folder) && obstacle != "" {
+			warnings = append(warnings, "the service cannot write to "+folder+": "+obstacle)
+		}
+	}
+	return warnings
 }
 
 // switches describes the stores that the running server leaves at its next start.

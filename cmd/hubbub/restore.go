@@ -219,8 +219,8 @@ func (r *restoreCommand) restore(ctx context.Context, srv *locate.Server, stdout
 	case srv.Service:
 		summary += "Run `systemctl start hubbub` to use it."
 	default:
-		summary += "To use it, start the server with its usual settings and --data=" + srv.Folder +
-			". Without those settings, it admits anyone who can reach it."
+		summary += "To replace the original server, start it with its usual settings and --data=" + srv.Folder +
+			". Without those settings, it admits anyone who can reach it. Never give them to a copy for a test."
 	}
 	fmt.Fprintln(stdout, summary)
 	fmt.Fprintln(stdout, "Repeat any account deletions, bans and revocations that came after the backup.")

@@ -58,6 +58,12 @@ func (s *serveCommand) Run(stdout results, args arguments) error {
 	reloads := newReloader(args, &s.Server, stop)
 	log := newLogger(os.Stderr, &reloads.level)
 	warnAboutSkippedConfig(&s.Server, log)
+	if err := thisMachine().CheckNotInPlaceOfService(&s.Server); err != nil {
+		if reloads.terminal {
+			return err
+		}
+		log.Warn("starting without the service's data", "err", err) // scripts have always been able to
+	}
 	if err := applyRestore(ctx, &s.Server, log); err != nil {
 		return err
 	}

@@ -60,6 +60,10 @@ func warnAboutMistakes(cfg *settings.Server, log *slog.Logger) {
 	for _, remedy := range cfg.Unused() {
 		log.Warn("settings have no effect", "hint", remedy)
 	}
+	if cfg.Secure() && string(cfg.PublicURL) == "https://"+cfg.Domain && strings.HasSuffix(cfg.Listen, ":443") {
+		log.Warn("with --domain, the server itself listens on port 443, and --public-url has no effect",
+			"hint", "behind a reverse proxy or a tunnel, remove --domain")
+	}
 	warnAboutDeletion(cfg, log)
 	warnAboutUploads(cfg, log)
 }
@@ -88,7 +92,7 @@ func warnAboutDeletion(cfg *settings.Server, log *slog.Logger) {
 			"backup-keep", cfg.Backups.Keep, "hint", "m means minutes: for a month, write 30d")
 	}
 	data, _ := dataFolder(cfg.Data)
-	if isWithin(cfg.Backups.Folder, filepath.Join(string(data), filesFolder)) {
+	if locate.IsWithin(cfg.Backups.Folder, filepath.Join(string(data), filesFolder)) {
 		log.Warn("backups are in the folder of uploaded files, which the server cleans up",
 			"backups", cfg.Backups.Folder, "hint", "set --backups to a folder on another disk, or to a bucket")
 	}
@@ -116,9 +120,6 @@ func warnAboutUploads(cfg *settings.Server, log *slog.Logger) {
 }
 
 // isTemporary reports whether path is in a folder that PrivateTmp= replaces (systemd.exec(5)).
-func isTemporary(path string) bool { return isWithin(path, "/tmp") || isWithin(path, "/var/tmp") }
-
-// isWithin reports whether path is folder or below it. It does not follow links.
-func isWithin(path, folder string) bool {
-	return strings.HasPrefix(filepath.Clean(path)+"/", filepath.Clean(folder)+"/")
+func isTemporary(path string) bool {
+	return locate.IsWithin(path, "/tmp") || locate.IsWithin(path, "/var/tmp")
 }

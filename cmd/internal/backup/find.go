@@ -97,6 +97,9 @@ func (r *Repository) Find(ctx context.Context, name string) (backups []*Backup, 
 	}
 	if backups, err = r.List(ctx); err == nil && len(backups) == 0 {
 		err = fmt.Errorf("%s has %w", r, errNone)
+		if r.Absent() {
+			err = fmt.Errorf("%w: the folder does not exist, or its disk is not mounted", err)
+		}
 	}
 	used := slices.DeleteFunc(slices.Clone(backups), func(b *Backup) bool { return b.Empty })
 	return append(used, slices.DeleteFunc(backups, func(b *Backup) bool { return !b.Empty })...), err

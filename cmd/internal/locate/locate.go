@@ -62,7 +62,8 @@ type Server struct {
 	explicit settings.Values
 	sources  map[string]string // of the settings that the command itself was not given
 	others   []string          // data folders of other servers on this machine
-	unclear  error             // why the data folder or the configuration is in doubt
+	sandbox  sandbox
+	unclear  error // why the data folder or the configuration is in doubt
 }
 
 // Find returns the server that the settings given to a command select. It does not fail: what is in doubt is reported
@@ -75,6 +76,9 @@ func (m Machine) Find(given settings.Values) *Server {
 	}
 	s.Service, s.Starting, s.others, s.Layers = found.service, found.starting, found.others, found.layers
 	s.Complete, s.UnknownVariables = found.service && found.complete, found.misspelled
+	if found.service {
+		s.sandbox = found.sandbox
+	}
 	values := maps.Clone(explicit)
 	values.Fill(found.given)
 	s.Given = maps.Clone(values)

@@ -357,6 +357,38 @@ func TestConfigsNamesTheServicesFile(t *testing.T) {
 	assert.Empty(t, m.Configs(m.Own))
 	put(t, m, serviceConfig, "")
 	assert.Equal(t, []string{m.Root + serviceConfig}, m.Configs(m.Own))
+	put(t, m, "/var/lib/hubbub/"+AddressFile, "https://voice.example.org/")
+	assert.Equal(t, []string{m.Root + serviceConfig}, m.Configs(m.Root+"/var/lib/hubbub"))
+	assert.Empty(t, m.Configs(m.Root+"/srv/drill"), "a copy beside the service")
+}
+
+func TestServicesCommandByHandDoesNotOpenAnEmptyServer(t *testing.T) {
+	t.Parallel()
+	m := newMachine(t)
+	install(t, m, "")
+	byHand := &settings.Server{Config: m.Root + serviceConfig}
+	require.NoError(t, m.CheckNotInPlaceOfService(byHand), "the service has no data")
+	put(t, m, "/var/lib/hubbub/"+AddressFile, "https://voice.example.org/")
+	require.ErrorContains(t, m.CheckNotInPlaceOfService(byHand), m.Root+"/var/lib/hubbub")
+	require.NoError(t, m.CheckNotInPlaceOfService(&settings.Server{Config: byHand.Config, Data: m.Own}))
+	require.NoError(t, m.CheckNotInPlaceOfService(&settings.Server{Config: "/other.yaml"}))
+	service := Machine{Root: m.Root, Own: m.Root + "/var/lib/hubbub"}
+	require.NoError(t, service.CheckNotInPlaceOfService(byHand), "the service itself")
+	put(t, m, "/home/hubbub/"+AddressFile, "https://voice.example.org/")
+	require.NoError(t, m.CheckNotInPlaceOfService(byHand), "it has been started this way before")
+}
+
+func TestFoldersOutsideTheServicesSandboxAreFound(t *testing.T) {
+	t.Parallel()
+	m := newMachine(t)
+	assert.Empty(t, m.Find(settings.Values{}).Obstacle(m.Root+"/mnt/usb"), "without a service")
+	install(t, m, "")
+	put(t, m, dropIn, "[Service]\nReadWritePaths=-ROOT/mnt/backup ROOT/home/ada")
+	s := m.Find(settings.Values{})
+	assert.Empty(t, s.Obstacle(m.Root+"/var/lib/hubbub/backups"))
+	assert.Empty(t, s.Obstacle(m.Root+"/mnt/backup/hubbub"))
+	assert.Contains(t, s.Obstacle(m.Root+"/mnt/usb"), "ReadWritePaths")
+	assert.Contains(t, s.Obstacle(m.Root+"/home/ada/backups"), "home folders")
 }
 
 func TestServicesSettingsKeepTheirSources(t *testing.T) {

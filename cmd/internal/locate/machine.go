@@ -30,6 +30,7 @@ type candidate struct {
 	service    bool             // given is from a unit
 	complete   bool             // the unit has no source of settings that was not read
 	misspelled []string         // unknown HUBBUB_ variables of the unit
+	sandbox    sandbox
 	record     *record
 
 	configured  bool // its configuration exists
@@ -227,9 +228,14 @@ func (c candidate) successor(config string) candidate {
 	return c
 }
 
-// Configs returns the existing configuration files of the service, and of the last start in a data folder.
-func (m Machine) Configs(folder string) []string {
-	files := []string{m.service().given["config"]}
+// Configs returns the existing configuration files of the service, and of the last start in a data folder. A second
+// server beside the service, such as a restored copy, must not be pointed to the service's stores.
+func (m Machine) Configs(folder string) (files []string) {
+	service := m.service().inspect()
+	isSecondServer := service.hasData && !sameFile(service.folder, folder)
+	if !isSecondServer {
+		files = append(files, service.given["config"])
+	}
 	if last, _, _ := readRecord(folder); last != nil && sameFile(last.Folder, folder) {
 		files = append(files, last.Given["config"])
 	}

@@ -52,6 +52,7 @@ func (m Machine) service() candidate {
 		info, err := os.Stat(filepath.Join(m.Root+"/run", folder, StartingFile))
 		c.starting = c.starting || err == nil && time.Since(info.ModTime()).Abs() < maxStart
 	}
+	c.sandbox = m.sandboxOf(u)
 	c.directory = cmp.Or(strings.TrimPrefix(u.last("WorkingDirectory"), "-"), "/")
 	c.add(settings.SourceFlag, settings.FromArguments(words(u.last("ExecStart"))))
 	variables := c.environment(u)

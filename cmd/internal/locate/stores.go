@@ -54,6 +54,23 @@ func CheckStores(folder string, cfg *settings.Server) error {
 	return checkFilesNotMigrated(folder)
 }
 
+// CheckNotInPlaceOfService returns an error if a server with the service's configuration file would start in an empty
+// default folder instead of the service's. It would answer at the service's address, and open apps would sign out.
+func (m Machine) CheckNotInPlaceOfService(cfg *settings.Server) error {
+	if cfg.Config == "" || cfg.Data != "" || cfg.Database != "" {
+		return nil
+	}
+	service := m.service().inspect()
+	hasOwnData := candidate{folder: m.Own}.inspect().hasData
+	if !service.hasData || hasOwnData || sameFile(service.folder, m.Own) ||
+		!sameFile(service.given["config"], cfg.Config) {
+		return nil
+	}
+	return &settings.Error{Setting: "data", Problem: fmt.Sprintf(
+		"not set, so this would be a new, empty server, while the service's data is in %s. "+
+			"Start the service with systemctl, or confirm with --data=%s", service.folder, m.Own)}
+}
+
 // checkStillPrivate refuses to serve a private server's data in guest mode after its settings were lost. Guest mode
 // listens on loopback, but the reverse proxy in front of it is still there. A start by hand without a configuration
 // file has no settings to lose, and is how a copy of the data is inspected.
