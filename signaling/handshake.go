@@ -157,8 +157,9 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func (s *Server) warnOfUntrustedProxy(r *http.Request) {
 	if proxy, unnamed := s.cfg.Proxies.UntrustedProxy(r); unnamed {
 		s.untrustedProxy.Do(func() {
-			s.log.Warn("requests come through an untrusted proxy, so all clients share its address",
-				"hint", "--trusted-proxies="+proxy.String(), "trusted", s.cfg.Proxies)
+			s.log.Warn("requests come through an untrusted proxy, so its clients' addresses are unknown, "+
+				"and quotas and bans cannot tell them apart",
+				"hint", "--trusted-proxies="+s.cfg.Proxies.With(proxy), "trusted", s.cfg.Proxies)
 		})
 	} else if s.cfg.Proxies.NamesNoClient(r) {
 		s.silentProxy.Do(func() {

@@ -55,6 +55,15 @@ func (t Trusted) UntrustedProxy(r *http.Request) (netip.Addr, bool) {
 	return from, proxy && !t.includes(from) && (from.IsLoopback() || from.IsPrivate() || from.IsLinkLocalUnicast())
 }
 
+// With returns the value of --trusted-proxies that adds a proxy to the list.
+func (t Trusted) With(proxy netip.Addr) string {
+	var all []string
+	for _, network := range t {
+		all = append(all, network.String())
+	}
+	return strings.Join(append(all, proxy.String()), ",")
+}
+
 // NamesNoClient reports whether a request comes from a trusted proxy that does not say for whom.
 func (t Trusted) NamesNoClient(r *http.Request) bool {
 	from, proxy := t.trace(r)

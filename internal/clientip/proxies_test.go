@@ -103,3 +103,9 @@ func TestLocalClientIsNotTakenForAProxy(t *testing.T) {
 		assert.Equal(t, c.proxy, !local.NetworkOf(r).IsValid(), c)
 	}
 }
+
+func TestAddingAProxyKeepsTheTrustedOnes(t *testing.T) {
+	t.Parallel()
+	trusted := Trusted{netip.MustParsePrefix("127.0.0.0/8")}
+	assert.Equal(t, "127.0.0.0/8,10.8.0.1", trusted.With(netip.MustParseAddr("10.8.0.1")))
+}
