@@ -40,6 +40,17 @@ test.describe("with a 3 s grace period", () => {
     await expectToHear(ada, []);
   });
 
+  test("on a phone, a lost connection shows above the open chat", async ({ person, room, server }) => {
+    const ada = await person("Ada");
+    ada.watch.allow(LOST);
+    await ada.page.setViewportSize({ width: 360, height: 700 });
+    await ada.enter(room);
+    await ada.get("chat-toggle").click();
+    await expect(ada.get("chat")).toBeVisible();
+    await server.stop();
+    await ada.get("banner").click({ trial: true }); // fails if another element covers it
+  });
+
   test("reconnecting after the grace period rejoins with working audio", async ({ person, room, server }) => {
     const proxy = await Proxy.start(server.port);
     try {

@@ -76,7 +76,12 @@
     height: 5px;
     accent-color: var(--ember);
   }
+  span {
+    overflow: hidden;
+    text-overflow: ellipsis;
+  }
   button {
+    flex: none;
     padding: 0 6px;
     font-weight: 700;
     text-decoration: underline;

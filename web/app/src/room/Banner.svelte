@@ -119,7 +119,8 @@
   /* An overlay, to avoid layout shifts. */
   .place {
     position: relative;
-    z-index: 1;
+    top: var(--notice-top, 0);
+    z-index: var(--notice-layer, 1);
     display: flex;
     align-items: flex-start;
     justify-content: center;

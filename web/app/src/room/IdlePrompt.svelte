@@ -25,7 +25,8 @@
   /* An overlay, like the banner. */
   .place {
     position: relative;
-    z-index: 2;
+    top: var(--notice-top, 0);
+    z-index: var(--notice-layer, 2);
     display: flex;
     align-items: flex-start;
     justify-content: center;

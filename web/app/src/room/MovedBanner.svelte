@@ -51,7 +51,8 @@
   /* An overlay, like the banner. */
   .place {
     position: relative;
-    z-index: 1;
+    top: var(--notice-top, 0);
+    z-index: var(--notice-layer, 1);
     display: flex;
     align-items: flex-start;
     justify-content: center;

@@ -105,6 +105,7 @@
   class:with-chat={chatShown && wide}
   class:sharing
   class:covered
+  class:captured
   class:dim={transport.connection === "reconnecting"}
   style:--drawer-inset="{captured ? headerHeight : 0}px 0 {dockHeight}px"
   data-testid="room"
@@ -181,6 +182,13 @@
   /* The chat drawer leaves in view whether the user is recorded, shares a screen or whispers. */
   main.covered > :global(aside) {
     inset: var(--drawer-inset);
+  }
+  /* Notices such as a lost connection show above the drawer, below its header. */
+  .covered .scene {
+    --notice-layer: 3;
+  }
+  .covered.captured .scene {
+    --notice-top: 56px;
   }
   .dim .stage {
     opacity: 0.7;
