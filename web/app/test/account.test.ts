@@ -11,6 +11,9 @@ const words = en.account.problem;
 test.each([
   ["/join", "#s3cret", "s3cret"],
   ["/join/", "#s3cret", "s3cret"],
+  ["/join", "#s3cret.", "s3cret"],
+  ["/join", "#s3cret%E3%80%82", "s3cret"],
+  ["/join", "#s3cret?from=singlemessage", "s3cret"],
   ["/join", "", ""],
   ["/r/join", "#s3cret", ""],
   ["/", "#token=x", ""],

@@ -1,8 +1,8 @@
 const joinPath = "/join";
 
-/** The secret in a `/join#SECRET` link; empty for other URLs. */
+/** The secret in a `/join#SECRET` link, without what a sentence or a chat app has appended; empty for other URLs. */
 export function secretIn({ pathname, hash }: Pick<Location, "pathname" | "hash">): string {
-  return pathname.replace(/\/$/, "") === joinPath ? hash.slice(1) : "";
+  return pathname.replace(/\/$/, "") === joinPath ? hash.slice(1).replace(/[^\w-].*/, "") : "";
 }
 
 const outside = /[^\p{L}\p{N}\-_.]+/gu;
