@@ -94,6 +94,7 @@ func newAccounts(
 		DB:                   b.cfg.Storage,
 		Accounts:             core.service,
 		Mount:                core.router.Mount,
+		Address:              b.cfg.Address,
 		Fixed:                b.cfg.Rules,
 		Guests:               b.tokens.HaveGuests(),
 		Translation:          b.cfg.Translator != nil,

@@ -3,6 +3,7 @@ package edge
 import (
 	"net"
 	"net/http"
+	"net/netip"
 	"net/url"
 	"strings"
 )
@@ -33,4 +34,22 @@ func hostIsListener(r *http.Request) bool {
 	}
 	_, port, _ := net.SplitHostPort(local.String())
 	return r.Host == local.String() || r.Host == net.JoinHostPort("localhost", port)
+}
+
+// PublicOriginFor returns the origin of the server's address if a page's origin works only on its machine or in its
+// network, and the address works elsewhere. Otherwise it returns "".
+func PublicOriginFor(page, address string) string {
+	opened, errPage := url.Parse(page)
+	public, errAddress := url.Parse(address)
+	if errPage != nil || errAddress != nil || public.Host == "" || !isLocal(opened) || isLocal(public) {
+		return ""
+	}
+	return public.Scheme + "://" + public.Host
+}
+
+// isLocal includes the names of multicast DNS (RFC 6762, section 3).
+func isLocal(u *url.URL) bool {
+	host := u.Hostname()
+	ip, _ := netip.ParseAddr(host)
+	return host == "localhost" || strings.HasSuffix(host, ".local") || ip.IsLoopback() || ip.IsPrivate()
 }

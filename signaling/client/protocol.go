@@ -637,6 +637,9 @@ type Home struct {
 	PausedAfter int64 `json:"pausedAfter"`
 	// The number of accounts that wait for approval. It is 0 for all but moderators with an account.
 	WaitingAccounts int `json:"waitingAccounts"`
+	// The origin for links to share, such as `https://voice.example.org`. Present only if the page was opened at a
+	// loopback or private address of a server that has a public one.
+	PublicOrigin string `json:"publicOrigin"`
 	// The single sign-on provider, if any.
 	Provider *struct {
 		Name   string `json:"name"`

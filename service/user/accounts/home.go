@@ -27,6 +27,9 @@ type Home struct {
 	WaitingAccounts int `json:"waitingAccounts,omitempty"`
 	// Whether data persists across restarts.
 	Lasting bool `json:"lasting"`
+	// The origin for links to share, such as `https://voice.example.org`. Present only if the page was opened at a
+	// loopback or private address of a server that has a public one.
+	PublicOrigin string `json:"publicOrigin,omitempty"`
 	// Whether passkey sign-in is available.
 	Passkeys bool `json:"passkeys"`
 	// Whether guests can join without an account or invitation.

@@ -16,6 +16,7 @@ import (
 	"hubbub/api/identity"
 	"hubbub/api/module"
 	"hubbub/api/wire"
+	"hubbub/internal/edge"
 	"hubbub/internal/policy"
 	"hubbub/internal/storage"
 	"hubbub/service/user/accounts"
@@ -55,6 +56,8 @@ type Config struct {
 	LinkPreviews bool
 	// NoEncryptedRooms reports whether end-to-end encrypted rooms are refused.
 	NoEncryptedRooms bool
+	// Address is the server's URL.
+	Address string
 	// Passkeys reports whether a web origin can use passkeys.
 	Passkeys func(origin string) bool
 	// Provider returns the single sign-on provider, or nil.
@@ -118,6 +121,7 @@ func (s *Service) Home(ctx context.Context, who identity.Identity, origin string
 		LimitNewcomers:     &settings.Newcomers.Limited,
 		PausedAfter:        settings.Newcomers.PausedAfter,
 		Lasting:            s.cfg.DB.Persistent(),
+		PublicOrigin:       edge.PublicOriginFor(origin, s.cfg.Address),
 		Passkeys:           s.cfg.Passkeys(origin),
 		Guests:             s.cfg.Guests,
 		NoEncryptedRooms:   s.cfg.NoEncryptedRooms,

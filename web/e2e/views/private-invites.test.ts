@@ -26,6 +26,20 @@ test("an invite to a text room opens no microphone", async ({ person, server }) 
   expect(gus.page.devices.requested).toEqual([]);
 });
 
+describe("on a server with a public URL", () => {
+  test.override({ serverOptions: { flags: ["--public-url=https://voice.example.org", "--media-ip=127.0.0.1"] } });
+
+  test("an invite that is made at the local address has the public one", async ({ person, server }) => {
+    const ada = person("Ada");
+    await new House(server).settle(ada);
+    await ask(ada.page, [["make_room", { name: "den", enter: "members" }]]);
+    await ada.get("room-row").click();
+    await ada.get("room-invite").click();
+    await ada.get("invite-guest").click();
+    await expect(ada.get("invite-link")).toHaveValue(/^https:\/\/voice\.example\.org\/r\/den#./);
+  });
+});
+
 describe("on a server without guests", () => {
   test.override({ serverOptions: { flags: [`--api-key=test:${"s".repeat(32)}`] } });
 

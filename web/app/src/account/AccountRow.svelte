@@ -13,6 +13,7 @@
   import ConfirmWithLinks from "../moderation/ConfirmWithLinks.svelte";
   import { describeBan } from "../moderation/describe-ban";
   import { inviteCode } from "../text/invite-code";
+  import { shareableLink } from "../text/shareable-link";
   import { dataWords } from "../i18n/data-words";
   import CreatedLink from "./CreatedLink.svelte";
   import DataRequest from "./DataRequest.svelte";
@@ -174,7 +175,10 @@
         </button>
       </div>
       {#if !disabled}<p>{t.disableText}</p>{:else if person.locked}<p>{language.t.people.locked}</p>{/if}
-      {#if link}<CreatedLink address={link} text={t.resetText(people.label(person))} />{/if}
+      {#if link}<CreatedLink
+          address={shareableLink(link, connection.home)}
+          text={t.resetText(people.label(person))}
+        />{/if}
       <FormError text={attempt.problem} />
       {#if owner}
         <div class="buttons data">

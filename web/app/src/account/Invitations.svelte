@@ -9,6 +9,7 @@
   import FormError from "../ui/FormError.svelte";
   import Row from "../ui/Row.svelte";
   import { FormRequest } from "../state/app/form-request.svelte";
+  import { shareableLink } from "../text/shareable-link";
   import CreatedLink from "./CreatedLink.svelte";
 
   /** Creates and lists invitation links. */
@@ -55,7 +56,7 @@
         ...(ttl > 0 && { ttl }),
         ...(rooms.length > 0 && { rooms }),
       });
-      made = address;
+      made = shareableLink(address, connection.home);
       await read();
     });
   }
@@ -93,7 +94,7 @@
 
 {#snippet buttons(link: Link, label: string)}
   {#if link.link}
-    {@const address = link.link}
+    {@const address = shareableLink(link.link, connection.home)}
     <button
       type="button"
       class="button quiet"

@@ -9,6 +9,7 @@
   import { plain } from "../text/plain";
   import type { Entry } from "../text/timeline";
   import { pathOfMessage } from "../text/view";
+  import { shareableLink } from "../text/shareable-link";
   import type { MenuAnchor } from "../ui/context-menu";
   import ContextMenu from "../ui/ContextMenu.svelte";
   import { copy } from "../ui/copy";
@@ -83,7 +84,9 @@
     const { id, room } = chat.conversation!;
     const path = pathOfMessage(room === undefined ? { kind: "conversation", id } : { kind: "room", room }, entry.seq!);
     page.toasts.show(
-      (await copy(location.origin + path)) ? page.language.t.home.linkCopied : page.language.t.room.failed,
+      (await copy(shareableLink(location.origin + path, connection.home)))
+        ? page.language.t.home.linkCopied
+        : page.language.t.room.failed,
     );
   }
 </script>

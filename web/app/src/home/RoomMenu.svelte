@@ -6,6 +6,7 @@
   import { useLists } from "../state/home/lists.svelte";
   import { moveRoom, stepOf, type Place } from "../text/room-moves";
   import { pathOfRoom } from "../text/room-name";
+  import { shareableLink } from "../text/shareable-link";
   import type { MenuAnchor } from "../ui/context-menu";
   import ContextMenu from "../ui/ContextMenu.svelte";
   import { copy } from "../ui/copy";
@@ -33,7 +34,7 @@
   const question = $derived(isPrivate ? t.confirm.leavePrivateRoom : t.confirm.leaveOpenRoom);
 
   async function copyLink() {
-    const copied = await copy(location.origin + pathOfRoom(name));
+    const copied = await copy(shareableLink(location.origin + pathOfRoom(name), connection.home));
     toasts.show(copied ? language.t.home.linkCopied : language.t.sidebar.copyFailed);
   }
   async function leaveRoom() {

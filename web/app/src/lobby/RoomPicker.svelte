@@ -1,9 +1,10 @@
 <script lang="ts">
   import { generateRoomKey } from "@hubbub/client";
   import { tick } from "svelte";
-  import { usePage, usePeople, useRooms } from "../state/context";
+  import { useConnection, usePage, usePeople, useRooms } from "../state/context";
   import { linkFragment } from "../text/room-key";
   import { defaultRoom, isSameRoom, pathOfRoom, suggestRoomName, toRoomName } from "../text/room-name";
+  import { shareableLink } from "../text/shareable-link";
   import { copy } from "../ui/copy";
   import EncryptionSwitch from "../ui/EncryptionSwitch.svelte";
   import Icon from "../ui/Icon.svelte";
@@ -16,6 +17,7 @@
   /** Picks an active room, or any room by name. */
   let { preJoin }: { preJoin: PreJoin } = $props();
   const page = usePage();
+  const connection = useConnection();
   const people = usePeople();
   const { language, toasts } = page;
   const rooms = useRooms();
@@ -55,9 +57,8 @@
 
   async function copyLink() {
     const { key, selected } = preJoin;
-    const done = await copy(
-      location.origin + pathOfRoom(key === undefined ? (selected?.room ?? name) : name) + linkFragment({ key }),
-    );
+    const path = pathOfRoom(key === undefined ? (selected?.room ?? name) : name) + linkFragment({ key });
+    const done = await copy(shareableLink(location.origin + path, connection.home));
     toasts.show(done ? t.lobby.copied : t.lobby.copyFailed);
   }
 </script>

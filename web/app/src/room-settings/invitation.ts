@@ -2,6 +2,7 @@ import { HubbubError, type InviteLink, type InviteLinkOptions, type LastingRoom 
 import type { VoiceClient } from "../state/app/voice-client";
 import { linkFragment } from "../text/room-key";
 import { pathOfRoom } from "../text/room-name";
+import { shareableLink } from "../text/shareable-link";
 
 /** A week, as on the server. */
 export const defaultTtl = 7 * 24 * 3_600_000;
@@ -42,7 +43,8 @@ export async function roomLink(
   { room, lasting, key }: LinkTarget,
   options: InviteLinkOptions,
 ): Promise<RoomLink> {
-  const addressWith = (token?: string) => location.origin + pathOfRoom(room) + linkFragment({ key, token });
+  const addressWith = (token?: string) =>
+    shareableLink(location.origin + pathOfRoom(room) + linkFragment({ key, token }), client.home);
   const url = addressWith();
   try {
     const { token, expires, id, ttl, created } = await invitationTo(room, client, options);

@@ -965,6 +965,11 @@ export interface Home {
   readonly waitingAccounts?: number;
   /** Whether data persists across restarts. */
   readonly lasting: boolean;
+  /**
+   * The origin for links to share, such as `https://voice.example.org`. Present only if the page
+   * was opened at a loopback or private address of a server that has a public one.
+   */
+  readonly publicOrigin?: string;
   /** Whether passkey sign-in is available. */
   readonly passkeys: boolean;
   /** Whether guests can join without an account or invitation. */
