@@ -27,7 +27,7 @@ type accessPage struct {
 type reader struct {
 	User                                 struct{ ID, Name string }
 	Reason, Role, Rank, Group, By, Grant string
-	Bot, Inactive, Protected             bool
+	Bot, Inactive, Protected, Suspended  bool
 }
 
 type grant struct {
@@ -253,8 +253,8 @@ func (r *readership) compare(t *rapid.T) {
 	for _, u := range r.users {
 		reads := r.reads(t, u)
 		page := r.boss.accessPage()
-		if page.reader(u).Inactive {
-			require.False(t, reads, "%s reads with an inactive account", u.name)
+		if listed := page.reader(u); listed.Inactive || listed.Suspended {
+			require.False(t, reads, "%s reads, and is listed as kept out: %+v", u.name, listed)
 			continue
 		}
 		if !reads && page.reader(u).Reason == "" && page.Everyone != "" {
