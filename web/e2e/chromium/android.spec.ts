@@ -49,10 +49,12 @@ test("on a computer silence is no alarm, and a page that was frozen resumes and 
   ada.watch.allow(/Page entered Back-Forward Cache/u); // freezing closes the WebSocket
   await computer.lock(ada.page);
   await computer.waitForFreezing();
-  await expect(ben.tile(ada)).toHaveAttribute("data-muted", "false");
+  await expect(ben.tile(ada), "a frozen page is not heard").toHaveAttribute("data-muted", "true");
 
   await computer.unlock(ada.page);
   await expect(ada.page.getByText("Your browser paused Hubbub in the background").first()).toBeAttached();
+  await expect(ada.page.getByText("Nobody heard you")).toHaveCount(0);
+  await expect(ben.tile(ada)).toHaveAttribute("data-muted", "false");
   await ben.talk(true);
   await expectToHear(ada, [ben.tone]);
 });

@@ -1,6 +1,8 @@
 import { expect, test } from "../src/fixtures.ts";
 import { ask, House } from "../src/house.ts";
 
+test.use({ serverOptions: {} });
+
 const phone = { viewport: { width: 390, height: 800 }, touch: true };
 
 test("on a phone, Back closes one menu, sheet or dialog at a time", async ({ person, server }) => {

@@ -1,6 +1,8 @@
 import { expect, test } from "../src/fixtures.ts";
 import { ask, House } from "../src/house.ts";
 
+test.use({ serverOptions: {} });
+
 test("after the quick switcher, Join voice is the next Tab stop, and has a shortcut", async ({ person, server }) => {
   const ada = await person("Ada");
   const { keyboard } = ada.page;

@@ -89,6 +89,7 @@ export const test = base.extend<TestFixtures & Internals, WorkerFixtures>({
   sharedServer: [
     async ({}, use) => {
       const server = await Server.start();
+      server.isShared = true;
       await use(server);
       await server.stop();
     },

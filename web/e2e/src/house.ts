@@ -10,7 +10,10 @@ let people = 0;
 export class House {
   private invitation: string | undefined;
 
-  constructor(private readonly server: Pick<Server, "url" | "log">) {}
+  constructor(private readonly server: Pick<Server, "url" | "log"> & { isShared?: boolean }) {
+    // A server has one first owner, who also sees the rooms of other tests.
+    if (server.isShared) throw new Error("a test with accounts needs a server of its own: set serverOptions");
+  }
 
   /** Creates an account and opens the app signed in. The first account is the owner. */
   async settle(person: Person, path = "/"): Promise<void> {

@@ -39,6 +39,8 @@ function findAddresses(log: string): Addresses | undefined {
 
 /** A hubbub process on OS-assigned ports. */
 export class Server {
+  /** It serves all the tests of a worker that ask for no server of their own. */
+  isShared = false;
   private process: ChildProcess | undefined;
   private output = "";
   private addresses: Addresses = { port: 0, adminPort: 0, mediaPorts: [] };
