@@ -54,9 +54,10 @@ test("on a computer silence is no alarm, and a page that was frozen resumes and 
   await computer.unlock(ada.page);
   await expect(ada.page.getByText("Your browser paused Hubbub in the background").first()).toBeAttached();
   await expect(ada.page.getByText("Nobody heard you")).toHaveCount(0);
-  await expect(ben.tile(ada)).toHaveAttribute("data-muted", "false");
+  await expect(ada.tile(ada), "a host may have muted her meanwhile").toHaveAttribute("data-muted", "true");
+  await ada.get("mute").click();
   await ben.talk(true);
-  await expectToHear(ada, [ben.tone]);
+  await expectToHearEachOther(ada, ben);
 });
 
 test.describe("inside another app", () => {
