@@ -126,3 +126,22 @@ test("unread counts sync across devices, and a mention counts in a room", async 
   await ada.get("chat-input").press("Enter");
   for (const page of [ben.page, phone]) await expect(row(page).getByTestId("unread-count")).toContainText("1");
 });
+
+test("an update from the server leaves a user in voice in the chat that they are reading", async ({
+  person,
+  server,
+}) => {
+  const ada = person("Ada");
+  await new House(server).settle(ada, "/r/porch");
+  await ask(ada.page, [["make_room", { name: "den" }]]);
+  await ada.get("join-voice").click();
+  await ada.expectConnected();
+  await ada.get("room-row").filter({ hasText: "den" }).click();
+  await expect(ada.page).toHaveURL(/\/r\/den$/);
+
+  // A new session, as after a restart, brings the same update.
+  await ask(ada.page, [["change_server", { name: "The Tea House" }]]);
+
+  await expect(ada.get("home")).toContainText("The Tea House");
+  await expect(ada.page).toHaveURL(/\/r\/den$/);
+});

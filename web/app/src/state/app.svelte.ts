@@ -281,10 +281,11 @@ export class App {
       const [current, isGroup] = [call, inGroupCall];
       untrack(() => (current && isGroup ? home.followGroupCall(current.group) : void home.followCall(current?.person)));
     });
-    // Show the room that was just joined.
+    // Show the room that was just joined. `home.open` itself would repeat that with each update of the account or server.
+    const isHomeOpen = $derived(home.open);
     $effect(() => {
       const { room, place } = navigation;
-      if (place.kind === "room" && !place.background && home.open) untrack(() => home.show({ kind: "room", room }));
+      if (place.kind === "room" && !place.background && isHomeOpen) untrack(() => home.show({ kind: "room", room }));
     });
   }
 }
