@@ -145,3 +145,17 @@ test("an update from the server leaves a user in voice in the chat that they are
   await expect(ada.get("home")).toContainText("The Tea House");
   await expect(ada.page).toHaveURL(/\/r\/den$/);
 });
+
+test("a user outside voice sees that the connection is lost, until it is back", async ({ person, server }) => {
+  const ada = person("Ada");
+  await new House(server).settle(ada);
+  await expect(ada.get("connection-notice")).toHaveCount(0);
+
+  server.freeze();
+  try {
+    await expect(ada.get("connection-notice")).toHaveText("Connection lost. Reconnecting…");
+  } finally {
+    server.thaw();
+  }
+  await expect(ada.get("connection-notice")).toHaveCount(0);
+});

@@ -7,6 +7,7 @@
   import TextRoom from "../room/TextRoom.svelte";
   import IdlePrompt from "../room/IdlePrompt.svelte";
   import { useConnection, useHome, useNavigation, useOptionalRoomPart, usePage } from "../state/context";
+  import ConnectionNotice from "./ConnectionNotice.svelte";
   import ConversationView from "./ConversationView.svelte";
   import { membersCover, openRoomSettings } from "../state/app/global-dialogs.svelte";
   import HomeCall from "./HomeCall.svelte";
@@ -129,6 +130,7 @@
   {#if searching}<SearchPanel />{/if}
   <div class="middle">
     {#if !narrow.current}<SidebarToggle {sidebar} />{/if}
+    {#if !inVoice}<ConnectionNotice />{/if}
     {#if roomInfo && !inVoice}<IdlePrompt over />{/if}
     {#if call}<HomeCall current={call} {onback} />
     {:else if home.view.kind === "room"}
