@@ -71,6 +71,17 @@ test("a hold reaches the tab in voice and later tabs, until its release", async 
   await vi.waitFor(() => expect([inVoice.heldBack, later.heldBack]).toEqual([false, false]), patience);
 });
 
+test("the tab in voice learns of an interruption while it is still held back", async () => {
+  const [inVoice, recording] = [new Tabs(() => undefined), new Tabs(() => undefined)];
+  const wasHeld: boolean[] = [];
+  inVoice.oninterrupted = () => wasHeld.push(inVoice.heldBack);
+  const hold = recording.holdOthers();
+  await vi.waitFor(() => expect(inVoice.heldBack).toBe(true), patience);
+  hold.interrupt();
+  await vi.waitFor(() => expect(inVoice.heldBack).toBe(false), patience);
+  expect(wasHeld).toEqual([true]);
+});
+
 test("a hold fails if a tab in voice does not confirm it", async () => {
   const recording = new Tabs(() => undefined);
   new BroadcastChannel("hubbub.tabs").postMessage({ kind: "in", tab: "older", room: "tea" });

@@ -105,3 +105,34 @@ test("a live camera and screen are shown, and can be stopped, from another room"
   await ada.get("live-camera-stop").click();
   await expect(ada.get("live-video")).toHaveCount(0);
 });
+
+test("a call that interrupts a voice message leaves its author muted", async ({ person, server }) => {
+  const [ada, ben] = [await person("Ada", { viewport: WIDE }), await person("Ben", { viewport: WIDE })];
+  await meetInDen(new House(server), ada, ben);
+
+  async function interruptIn(page: Person["page"]): Promise<void> {
+    await expectToHear(ben, [ada.tone]);
+    await page.getByTestId("record").press("Enter");
+    await expect(page.getByTestId("recording")).toHaveAttribute("data-state", "recording");
+    await ben.openMenu(ada);
+    await ben.get("person-call").click();
+    await expect(page.getByTestId("recording")).toHaveAttribute("data-state", "review");
+    await expect(page.getByText("You’re still muted").first()).toBeAttached();
+    await ben.get("call-cancel").click();
+    await expect
+      .poll(() => page.evaluate(async () => JSON.stringify(await navigator.locks.query())))
+      .not.toContain("hubbub.hold");
+    await expectToHear(ben, []);
+    await expect(ben.tile(ada)).toHaveAttribute("data-muted", "true");
+    await page.getByTestId("recording-cancel").click();
+    await show(ada, "den");
+    await ada.get("mute").click();
+    await expectToHear(ben, [ada.tone]);
+  }
+
+  await show(ada, "attic");
+  await interruptIn(ada.page);
+  const second = await ada.page.context().newPage();
+  await second.goto(`${server.url}/r/attic`);
+  await interruptIn(second);
+});

@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { Upload } from "@hubbub/client";
-  import { untrack } from "svelte";
+  import { deviceWords } from "../i18n/device-words";
   import type { Chat } from "../state/room/chat.svelte";
   import type { TabsHold } from "../state/room/tabs.svelte";
   import { useCalls, useOptionalRoomPart, usePage, useRooms } from "../state/context";
@@ -33,8 +33,10 @@
   const t = $derived(language.t.files);
 
   function holdBack(): TabsHold {
-    const releaseOwn = voice()?.holdBack();
-    const { confirmed, release } = tabs.holdOthers();
+    const own = voice();
+    const wasInVoice = inVoice;
+    const releaseOwn = own?.holdBack();
+    const { confirmed, release, interrupt } = tabs.holdOthers();
     void confirmed.then((muted) => {
       if (muted) return;
       held = null;
@@ -45,6 +47,12 @@
       release: () => {
         releaseOwn?.();
         release();
+      },
+      interrupt: () => {
+        own?.silence();
+        releaseOwn?.();
+        interrupt();
+        if (wasInVoice) toasts.show(deviceWords(language.locale).recordingInterrupted);
       },
     };
   }
@@ -58,22 +66,14 @@
   // svelte-ignore state_referenced_locally -- remounted for each tray
   const into = tray;
   recorder.onfinished = (recorded) => (into.recorded = recorded);
-  // Navigating away finishes the recording and keeps it.
-  $effect(() => () => recorder.finish());
-  // Do not record calls.
+  // Navigating away ends the recording and keeps it.
+  $effect(() => () => recorder.interrupt());
+  // Do not record calls or voice whispers.
   $effect(() => {
-    if (calls.busy || calls.incoming.length > 0) recorder.finish();
+    if (calls.busy || calls.incoming.length > 0 || whispers()?.held) recorder.interrupt();
   });
 
   const recording = $derived(recorder.state !== "idle");
-  // Do not record voice whispers. The user may not notice that the recording has ended, so they stay muted.
-  $effect(() => {
-    if (!recording || !whispers()?.held) return;
-    untrack(() => {
-      voice()?.silence();
-      recorder.finish();
-    });
-  });
   const recorded = $derived(tray.recorded);
   $effect(() => {
     busy = recording || recorded !== null;

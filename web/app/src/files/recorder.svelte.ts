@@ -16,7 +16,7 @@ export interface RecorderDeps {
   readonly isShared: () => boolean;
 }
 
-/** Records a voice message from the page's microphone. */
+/** Records a voice message from the page's microphone. Only `finish` and `cancel` unmute the user after a recording. */
 export class Recorder {
   state = $state<"idle" | "opening" | "recording">("idle");
   /** Milliseconds. */
@@ -29,6 +29,8 @@ export class Recorder {
   readonly #deps: RecorderDeps;
   #recorder: MediaRecorder | undefined;
   #wanted = false;
+  /** Whether the user may take the recording for running, and so go on speaking. */
+  #mayDictate = false;
   #release: () => void = () => {};
 
   constructor(parts: RecorderDeps) {
@@ -47,7 +49,8 @@ export class Recorder {
     const hold = holdBack();
     this.#release = () => {
       this.#release = () => {};
-      hold.release();
+      if (this.#mayDictate) hold.interrupt();
+      else hold.release();
       if (!wasOpen && !isShared()) microphone.close();
       this.state = "idle";
     };
@@ -55,8 +58,11 @@ export class Recorder {
     this.elapsed = 0;
     this.levels = [];
     this.#wanted = true;
+    this.#mayDictate = true;
     const [track, unheard] = await Promise.all([microphone.ready(), hold.confirmed]);
-    if (!track || !unheard || !this.#wanted) {
+    const hasFailed = !track || !unheard;
+    if (hasFailed) this.#mayDictate = false; // the user gets an error
+    if (hasFailed || !this.#wanted) {
       this.#release();
       return false;
     }
@@ -65,14 +71,21 @@ export class Recorder {
     return true;
   }
 
-  /** Stops and passes the recording to `onfinished`. */
+  /** Stops at the user's request, and passes the recording to `onfinished`. */
   finish(): void {
-    if (this.state === "opening") return this.cancel();
-    if (this.#recorder?.state === "recording") this.#recorder.stop();
+    this.#mayDictate = false;
+    this.interrupt();
   }
 
+  /** Discards the recording at the user's request. */
   cancel(): void {
     this.#wanted = false;
+    this.finish();
+  }
+
+  /** Stops for any other reason, and passes the recording to `onfinished`. */
+  interrupt(): void {
+    if (this.state === "opening") this.#wanted = false;
     if (this.#recorder?.state === "recording") this.#recorder.stop();
   }
 
@@ -86,7 +99,7 @@ export class Recorder {
       // Fill in the levels missed while timers were throttled.
       const missing = Math.floor(this.elapsed / levelIntervalMs) - this.levels.length;
       if (missing > 0) this.levels = [...this.levels, ...Array<number>(missing).fill(level)];
-      if (this.elapsed > maxDurationMs) this.finish();
+      if (this.elapsed > maxDurationMs) this.interrupt();
     };
     const timer = setInterval(follow, levelIntervalMs);
     recorder.ondataavailable = (event) => chunks.push(event.data);

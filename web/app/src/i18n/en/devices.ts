@@ -22,6 +22,7 @@ export const devices = {
   useHeadphones: "Use headphones. On this connection, Firefox may send the others their own echo.",
   unreached: (names: string, others: number) =>
     `${names}${others > 0 ? ` and ${others} more` : ""} can’t see your video: a firewall blocks it. Voice still works.`,
+  recordingInterrupted: "Your voice message stopped recording. You’re still muted.",
   lostLock: "This room is no longer locked. That changed while you were reconnecting.",
   noVideoShort: "Video is unavailable",
   onlyVoice: "Voice works over HTTPS, but video can’t connect. Here’s what to try:",

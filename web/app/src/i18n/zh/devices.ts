@@ -23,6 +23,7 @@ export const devices: typeof en.devices = {
   useHeadphones: "请使用耳机。使用当前连接时，Firefox 可能让其他人听到自己的回声。",
   unreached: (names, others) =>
     `${names}${others > 0 ? `和另外 ${others} 人` : ""}看不到您的视频：被防火墙阻止。语音仍可使用。`,
+  recordingInterrupted: "语音消息已停止录制。您仍处于静音状态。",
   lostLock: "此房间已不再锁定。这是在您重新连接期间发生的变化。",
   noVideoShort: "视频不可用",
   onlyVoice: "语音可通过 HTTPS 使用，但视频无法连接。请尝试以下方法：",

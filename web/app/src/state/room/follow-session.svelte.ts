@@ -7,6 +7,7 @@ import type { Tabs } from "./tabs.svelte";
  * screen share starts.
  */
 export function followSession(navigation: Navigation, tabs: Tabs, onshared: () => void): void {
+  tabs.oninterrupted = () => navigation.session?.voice.silence();
   $effect.root(() => {
     const heldBack = $derived(tabs.heldBack ? navigation.session?.voice : undefined);
     $effect(() => {

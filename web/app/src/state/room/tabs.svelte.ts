@@ -13,13 +13,17 @@ type TabMessage =
   | { kind: "given"; to: string; stay: SuspendedSession }
   /** Asks every tab to stay muted while the sender holds `lock`. */
   | { kind: "hold"; lock: string }
-  | { kind: "held"; tab: string; lock: string };
+  | { kind: "held"; tab: string; lock: string }
+  /** Ends a hold, and leaves the tabs muted. */
+  | { kind: "interrupt"; lock: string };
 
 /** Keeps the other tabs muted until `release`. */
 export interface TabsHold {
   /** Resolves to whether every tab that is in voice has confirmed it. */
   readonly confirmed: Promise<boolean>;
   readonly release: () => void;
+  /** Like `release`, but nobody is unmuted. It is for a recording that the user has not ended, who may still be speaking. */
+  readonly interrupt: () => void;
 }
 
 /** The room that a tab reports during a call. No room can have this name. */
@@ -33,6 +37,9 @@ const responseTimeoutMs = 3_000;
  * Web Lock (w3.org/TR/web-locks).
  */
 export class Tabs {
+  /** Called before an interrupted hold of another tab ends. */
+  oninterrupted: () => void = () => {};
+
   readonly #id = Array.from(crypto.getRandomValues(new Uint32Array(4))).join("-");
   readonly #channel = openTabChannel("hubbub.tabs");
   /** The other tabs by id. */
@@ -55,6 +62,7 @@ export class Tabs {
       if (data.kind === "ask") this.#report();
       else if (data.kind === "hold") this.#obey(data.lock);
       else if (data.kind === "held") this.#holds.get(data.lock)?.(data.tab);
+      else if (data.kind === "interrupt") this.#interrupt(data.lock);
       else if (data.kind === "in") this.#trackTab(data);
       else if (data.kind === "given" && data.to === this.#id) this.#onHandover(data.stay);
       else if (data.kind === "take" && data.room === this.#room) {
@@ -106,7 +114,11 @@ export class Tabs {
       if ("locks" in navigator) void navigator.locks.request(lock, held).catch(() => {});
       check();
     });
-    return { confirmed, release };
+    const interrupt = () => {
+      this.#send({ kind: "interrupt", lock });
+      setTimeout(release, responseTimeoutMs); // the lock's release must not overtake the message
+    };
+    return { confirmed, release, interrupt };
   }
 
   /** Reports this tab's room, or "" for none. */
@@ -146,6 +158,11 @@ export class Tabs {
     flushSync(); // mutes before the confirmation
     this.#send({ kind: "held", tab: this.#id, lock });
     void navigator.locks.request(lock, () => this.#heldBy.delete(lock)).catch(() => {});
+  }
+
+  #interrupt(lock: string): void {
+    this.oninterrupted();
+    this.#heldBy.delete(lock);
   }
 
   #trackTab({ tab, room, lock }: TabMessage & { kind: "in" }): void {
