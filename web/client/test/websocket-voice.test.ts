@@ -13,6 +13,7 @@ let sockets: FakeMediaSocket[];
 let audio: ReturnType<typeof fakeWebAudio>;
 let mode: "auto" | "first" | undefined;
 let refusesSockets: boolean;
+let dropsHandshakes: boolean;
 
 beforeEach(() => {
   vi.useFakeTimers();
@@ -20,10 +21,11 @@ beforeEach(() => {
   Object.assign(navigator, { userAgent: "" });
   server = new FakeServer();
   [sockets, audio, mode, refusesSockets] = [[], fakeWebAudio(), "auto", false];
+  dropsHandshakes = false;
   for (const [name, fake] of Object.entries(audio.globals)) vi.stubGlobal(name, fake);
   function WebSocket(url: string, protocol: string) {
     if (protocol !== "hubbub.media.v1") return new FakeSocket(url, protocol);
-    const socket = new FakeMediaSocket();
+    const socket = new FakeMediaSocket(dropsHandshakes ? () => {} : undefined);
     if (refusesSockets) socket.end(1006);
     sockets.push(socket);
     return socket;
@@ -68,6 +70,15 @@ async function enterBehindFirewall() {
 }
 
 describe("voice over a WebSocket", () => {
+  it("ends a stalled handshake, which would hold up the browser's later ones", async () => {
+    dropsHandshakes = true;
+    await enterBehindFirewall();
+    const [stalled] = sockets;
+    expect(stalled?.readyState).toBe(0);
+    await pass(10_000);
+    expect(stalled?.readyState).toBe(3);
+  });
+
   it("is not opened while WebRTC works", async () => {
     const { room } = await enter({ microphone: true });
     await pass(20_000);

@@ -1,9 +1,9 @@
 import { HubbubError } from "../core/errors.js";
 import { Heartbeat } from "./heartbeat.js";
-import { CloseCode, type ConnectResult } from "../core/protocol.js";
+import { SUBPROTOCOL, CloseCode, type ConnectResult } from "../core/protocol.js";
 import { RpcConnection, type Closed } from "./rpc.js";
 import type { Method, Params, Result, ServerNotification } from "./rpc-types.js";
-import { openSocket } from "./socket.js";
+import { signalUrl } from "./url.js";
 
 export interface LinkHandlers {
   /** `connect` has been sent, or is queued. */
@@ -48,7 +48,8 @@ export class Link {
     signal: AbortSignal,
   ): Promise<Link> {
     if (signal.aborted) throw new HubbubError(0, "closed", "connection attempt aborted");
-    const link = new Link(typeof to === "string" ? openSocket(to) : to, handlers);
+    // A link times out by itself, and the timer of `dial` would keep a Node process running.
+    const link = new Link(typeof to === "string" ? new WebSocket(signalUrl(to), SUBPROTOCOL) : to, handlers);
     const abort = () =>
       signal.reason === FALSE_ALARM ? link.#rpc.discard(CloseCode.Abandoned, FALSE_ALARM) : link.abandon("aborted");
     signal.addEventListener("abort", abort, { once: true });

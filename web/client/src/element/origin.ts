@@ -1,4 +1,5 @@
 import { SUBPROTOCOL } from "../core/protocol.js";
+import { dial } from "../connection/socket.js";
 import { httpOrigin, signalUrl } from "../connection/url.js";
 
 /** Milliseconds. */
@@ -11,7 +12,7 @@ const TIMEOUT = 10_000;
 export async function acceptsThisPage(server: string | undefined): Promise<boolean> {
   const url = signalUrl(server);
   if (httpOrigin(url) === location.origin) return true;
-  const socket = new WebSocket(url, SUBPROTOCOL);
+  const socket = dial(url, SUBPROTOCOL);
   return new Promise((resolve) => {
     socket.onclose = () => resolve(false);
     socket.onopen = () => {

@@ -1,3 +1,4 @@
+import { dial } from "../../connection/socket.js";
 import type { Bytes } from "../../encryption/crypto/bytes.js";
 import { Flow } from "./flow.js";
 
@@ -30,7 +31,7 @@ export class Channel {
 
   constructor(url: string, handlers: ChannelHandlers) {
     this.#handlers = handlers;
-    this.#socket = new WebSocket(url, SUBPROTOCOL);
+    this.#socket = dial(url, SUBPROTOCOL);
     this.#socket.binaryType = "arraybuffer";
     this.#socket.onopen = () => this.#state === "connecting" && this.#socket.send(this.#ticket);
     this.#socket.onmessage = ({ data }: MessageEvent<ArrayBuffer>) => this.#receive(new Uint8Array(data));
