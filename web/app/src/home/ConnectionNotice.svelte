@@ -40,5 +40,6 @@
       var(--shadow);
     font-size: 0.9375rem;
     font-weight: 500;
+    pointer-events: auto;
   }
 </style>
