@@ -24,10 +24,11 @@ function count(pattern: RegExp): Record<string, number> {
 
 test("only the listed files use the network", () => {
   const network =
-    /(?<![#\w])fetch\(|sendBeacon|new (?:XMLHttpRequest|WebSocket|WebTransport|EventSource)\b|createDataChannel|\b(?:window\.open|openWindow|location\.(?:assign|replace))\(|location(?:\.href)? = ["'`]|location\.href = |<form[^>]*\baction=/gu;
+    /(?<![#\w])fetch\(|(?<![#.\w])dial\((?!\w+:)|sendBeacon|new (?:XMLHttpRequest|WebSocket|WebTransport|EventSource)\b|createDataChannel|\b(?:window\.open|openWindow|location\.(?:assign|replace))\(|location(?:\.href)? = ["'`]|location\.href = |<form[^>]*\baction=/gu;
   expect(count(network)).toEqual({
     // The checked transports.
-    "client/src/connection/socket.ts": 1,
+    "client/src/connection/link.ts": 1,
+    "client/src/connection/socket.ts": 2,
     "client/src/connection/http.ts": 1,
     "client/src/messaging/transfer.ts": 1,
     // A parameter named fetch.
