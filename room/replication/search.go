@@ -1,6 +1,7 @@
 package replication
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -36,6 +37,7 @@ type search struct {
 	attempt   int
 	tried     ownership.Claim // that the last attempt started from
 	lost      ownership.Claim // whose owner could not be reached
+	suspected ownership.Claim // like lost, but kept while a standby dials the owner again
 	notBefore time.Time
 	backoff   time.Duration
 	hasFailed bool            // an attempt has, since it last had an owner
@@ -56,6 +58,13 @@ func (s *search) restart(now time.Time) {
 func (s *search) backOff(now time.Time) {
 	s.backoff = min(max(minBackoff, 2*s.backoff), maxBackoff)
 	s.notBefore, s.hasFailed = now.Add(s.backoff), true
+}
+
+// abandonDial lets a standby that is now needed ask for the claim at once, instead of waiting for another link timeout.
+// The directory refuses if the owner is alive.
+func (s *search) abandonDial(now time.Time) {
+	s.lost, s.suspected = s.suspected, ownership.Claim{}
+	s.doing, s.notBefore = idle, now
 }
 
 func (s *search) displace(now time.Time) {
@@ -97,6 +106,10 @@ func (c *Core) seek() bool {
 		return false
 	}
 	last, valid := c.cfg.Cluster.Claim()
+	suspectsOwner := last.Epoch > 0 && last == s.suspected
+	if suspectsOwner && !c.isPassive() {
+		s.abandonDial(c.now)
+	}
 	if last == s.tried && (s.doing != idle || !c.due(s.notBefore)) {
 		return false
 	}
@@ -110,7 +123,10 @@ func (c *Core) seek() bool {
 	case valid && last != s.lost:
 		s.doing = opening
 		c.cfg.Emit(Open{s.attempt, last.Owner})
-	case c.isPassive() || !c.due(s.reclaimAt()):
+	case c.isPassive():
+		s.suspected = cmp.Or(s.lost, s.suspected)
+		fallthrough
+	case !c.due(s.reclaimAt()):
 		s.doing, s.lost = idle, ownership.Claim{}
 		s.backOff(c.now)
 	case !unreleased:
@@ -155,6 +171,7 @@ func (c *Core) opened(in Opened) {
 	}
 	s.doing = idle
 	if in.Stream != 0 {
+		s.suspected = ownership.Claim{}
 		c.follow(in.Stream, s.tried)
 		return
 	}

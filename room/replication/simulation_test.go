@@ -23,8 +23,8 @@ var (
 	update    = flag.Bool("update", false, "write the expected outcome of the scripts in testdata")
 )
 
-// play runs a script. trace may be nil.
-func play(script roomsim.Script, trace func(format string, args ...any)) (result roomsim.Result) {
+// newSimulation starts the nodes of a script. trace may be nil.
+func newSimulation(script roomsim.Script, trace func(format string, args ...any)) *simulation {
 	s := &simulation{
 		now: time.Unix(1_800_000_000, 0), random: rand.New(rand.NewPCG(script.Seed, 2)), trace: trace,
 		nodes: make([]*process, script.Nodes), cuts: make(map[[2]int]bool), encodes: script.Seed%16 == 0,
@@ -32,6 +32,12 @@ func play(script roomsim.Script, trace func(format string, args ...any)) (result
 	for i := range s.nodes {
 		s.Start(i)
 	}
+	return s
+}
+
+// play runs a script. trace may be nil.
+func play(script roomsim.Script, trace func(format string, args ...any)) (result roomsim.Result) {
+	s := newSimulation(script, trace)
 	result = roomsim.Run(s, script, trace)
 	result.Outcome = append(result.Outcome, s.notes...)
 	return result
