@@ -242,6 +242,7 @@ test-python: build $(PYTHON_STAMP) ## Tests: The Python package, against the ser
 
 .PHONY: test-speech
 test-speech: build $(SPEECH_STAMP) ## Release checks: Test captions and the Pipecat example with real models, which it downloads
+	scripts/install-test-deps ci
 	cd web/e2e && $(STEP) 'the Pipecat example' ../../scripts/with-speech-models npm run speech
 	$(STEP) 'captions with Whisper' scripts/with-speech-models go test -v -count=1 -timeout=60m -run=TestModel ./service/media/caption/stt
 
