@@ -33,7 +33,7 @@ WHISPER = os.environ.get("WHISPER", "openai/whisper-base")
 LLM = os.environ.get("LLM", "HuggingFaceTB/SmolLM2-135M-Instruct")
 VOICE = os.environ.get("VOICE", "en_US-ljspeech-medium")
 
-GREETING = "Hello! Ask me anything."
+GREETING = "Welcome! Ask me anything."
 INSTRUCTION = "You are a helpful voice assistant. Answer in one or two short sentences, without lists."
 # A long history makes every answer slower, and a room's would grow without end.
 REMEMBERED_MESSAGES = 5
@@ -63,7 +63,10 @@ def build_worker(transport: HubbubTransport) -> PipelineWorker:
     tts = PiperTTSService(settings=PiperTTSService.Settings(voice=VOICE))
     context = LLMContext()
     detector = SileroVADAnalyzer(params=VADParams(stop_secs=PAUSE_SECONDS))
-    turns = LLMContextAggregatorPair(context, user_params=LLMUserAggregatorParams(vad_analyzer=detector))
+    # After an interruption whose transcript is empty or late, Pipecat would instruct the model to ask again
+    # (pipecat/turns/empty_user_turn.py). One this small reads that aloud. A late transcript is still answered.
+    user_params = LLMUserAggregatorParams(vad_analyzer=detector, empty_user_turn=None)
+    turns = LLMContextAggregatorPair(context, user_params=user_params)
     pipeline = Pipeline([transport.input(), stt, turns.user(), llm, tts, transport.output(), turns.assistant()])
     worker = PipelineWorker(pipeline, idle_timeout_secs=None)
 

@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { mkdir, readFile } from "node:fs/promises";
+import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import type { Page } from "@playwright/test";
@@ -23,7 +23,7 @@ interface Voice {
   listen(): void;
   /** The first and the last sound since `listen`. */
   sound: { from: number; until: number } | undefined;
-  /** What the page has played since `listen`, as 16-bit samples at 16 kHz. */
+  /** What the page has played from just before that first sound, as 16-bit samples at 16 kHz. */
   samples: number[];
 }
 
@@ -33,13 +33,24 @@ declare global {
   }
 }
 
+/**
+ * Downloads a Piper voice, and returns its path without `.onnx`. Without Piper's random variation, it says a sentence
+ * the same way each time.
+ */
+export async function steadyVoice(name: string): Promise<string> {
+  await mkdir(VOICES, { recursive: true });
+  await run(PYTHON, ["-m", "piper.download_voices", name, "--data-dir", VOICES]);
+  const path = join(VOICES, name);
+  // The keys are those of `PiperConfig.from_dict` in piper/config.py.
+  const config = JSON.parse(await readFile(`${path}.onnx.json`, "utf8")) as { inference: object };
+  config.inference = { ...config.inference, noise_scale: 0, noise_w: 0 };
+  await writeFile(`${path}.onnx.json`, JSON.stringify(config));
+  return path;
+}
+
 /** Returns a sentence as a WAV file in base64. */
 export async function synthesize(text: string, file: string): Promise<string> {
-  await mkdir(VOICES, { recursive: true });
-  await run(PYTHON, ["-m", "piper.download_voices", VOICE, "--data-dir", VOICES]);
-  // Without its random variation, Piper says the same each time.
-  const steady = ["--noise-scale", "0", "--noise-w-scale", "0"];
-  await run(PYTHON, ["-m", "piper", "-m", VOICE, "--data-dir", VOICES, ...steady, "-f", file, "--", text]);
+  await run(PYTHON, ["-m", "piper", "-m", `${await steadyVoice(VOICE)}.onnx`, "-f", file, "--", text]);
   return readFile(file, "base64");
 }
 
@@ -67,32 +78,63 @@ function waveHeader(bytes: number): Buffer<ArrayBuffer> {
   return header;
 }
 
-/** Init script: sets `window.voice`, and makes it the microphone. It must not reference outer scope. */
+/**
+ * Init script: sets `window.voice`, and makes it the microphone. It must not reference outer scope, and its worklet
+ * needs `bypassCSP`.
+ */
 export function installVoice(): void {
   const AUDIBLE = 0.02;
+  // Samples kept before the first audible one. A word can begin below that level.
+  const PRE_ROLL = 4_000;
+  // A ScriptProcessorNode would lose and repeat samples while the main thread is busy, as it is when a call begins.
+  const RECORDER = `registerProcessor("recorder", class extends AudioWorkletProcessor {
+    process([[samples = new Float32Array(128)]]) {
+      this.port.postMessage(samples);
+      return true;
+    }
+  })`;
   const audio = new AudioContext({ sampleRate: 16_000 });
   const microphone = new MediaStreamAudioDestinationNode(audio, { channelCount: 1 });
-  const ear = audio.createScriptProcessor(512, 1, 1);
-  const connected = new WeakMap<MediaStreamTrack, AudioNode>();
-  ear.connect(microphone); // its silent output keeps both running
+  const ear = new GainNode(audio, { channelCount: 1, channelCountMode: "explicit" });
+
+  function record({ data: heard }: MessageEvent<Float32Array>): void {
+    const { voice } = window;
+    const now = performance.now();
+    const isAudible = heard.some((sample) => Math.abs(sample) > AUDIBLE);
+    if (isAudible) voice.sound = { from: voice.sound?.from ?? now, until: now };
+    if (!voice.sound) voice.samples = voice.samples.slice(-PRE_ROLL);
+    voice.samples.push(...Array.from(heard, (sample) => Math.round(30_000 * sample)));
+  }
+
+  const recording = audio.audioWorklet
+    .addModule(URL.createObjectURL(new Blob([RECORDER], { type: "text/javascript" })))
+    .then(() => {
+      const recorder = new AudioWorkletNode(audio, "recorder");
+      recorder.port.onmessage = record;
+      ear.connect(recorder).connect(microphone); // its silent output keeps both running
+    });
   navigator.mediaDevices.getUserMedia = async () => {
     await audio.resume();
+    await recording;
     return microphone.stream.clone();
   };
-  ear.onaudioprocess = ({ inputBuffer }) => {
-    for (const { srcObject } of document.querySelectorAll("audio")) {
-      for (const track of srcObject instanceof MediaStream ? srcObject.getAudioTracks() : []) {
-        if (connected.has(track)) continue;
-        connected.set(track, audio.createMediaStreamSource(new MediaStream([track])));
-        connected.get(track)!.connect(ear);
+
+  // The ear gets each track as soon as an element does, before any audio can arrive.
+  const sources = new WeakMap<MediaStreamTrack, AudioNode>();
+  const srcObject = Object.getOwnPropertyDescriptor(HTMLMediaElement.prototype, "srcObject")!;
+  Object.defineProperty(HTMLAudioElement.prototype, "srcObject", {
+    ...srcObject,
+    set(this: HTMLAudioElement, stream: MediaStream | null) {
+      srcObject.set!.call(this, stream);
+      for (const track of stream?.getAudioTracks() ?? []) {
+        if (sources.has(track)) continue;
+        const source = audio.createMediaStreamSource(new MediaStream([track]));
+        source.connect(ear);
+        sources.set(track, source);
       }
-    }
-    const [heard, now] = [inputBuffer.getChannelData(0), performance.now()];
-    const { voice } = window;
-    if (heard.some((sample) => Math.abs(sample) > AUDIBLE))
-      voice.sound = { from: voice.sound?.from ?? now, until: now };
-    if (voice.sound) voice.samples.push(...Array.from(heard, (sample) => Math.round(30_000 * sample)));
-  };
+    },
+  });
+
   window.voice = {
     sound: undefined,
     samples: [],
